@@ -4,6 +4,7 @@ using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Bench;
 
@@ -21,7 +22,7 @@ internal sealed class DependencyChain(int length, bool isColocated = false)
         """;
 
     /// <summary>As <c>quorate simulate FILE</c>.</summary>
-    public int Offline() => WhatIf.Plan(Read(), [], []).Services.Count(plan => plan.Node is not null);
+    public int Offline() => OfflinePlanner.Plan(Read(), [], []).Services.Count(plan => plan.Node is not null);
 
     /// <summary>As the preview of a configuration that adds the chain.</summary>
     public int Preview() => Foretell(record => record, []);

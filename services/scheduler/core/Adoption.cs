@@ -1,6 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Rules;
 
 namespace Quorate.Scheduler.Core;
 

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
+using Quorate.Scheduler.Core.Placement.Forecasts;
+using Quorate.Scheduler.Core.Placement.State;
 
 namespace Quorate.Scheduler.Core;
 
@@ -27,7 +29,7 @@ internal static class DefaultRestartLimit
             : [];
 
     /// <summary>True if a node on which the service has not failed lately can take it.</summary>
-    public static bool HasRefuge(ServiceSituation situation) => Placement.Foresight.OtherNode(
+    public static bool HasRefuge(ServiceSituation situation) => RelocationPreview.OtherNode(
         situation,
         [
             .. situation.Membership.Nodes.Select(node => node.Name).Where(node =>
@@ -35,9 +37,9 @@ internal static class DefaultRestartLimit
         ]) is not null;
 
     /// <summary>True for a node that the service has had to leave lately. A follower has no choice of its own.</summary>
-    public static bool Avoids(Placement.Case @case, NodeName node) =>
-        @case is { Record.FailedOn: not null, Definition: { Tree.HasDefaultRestartLimit: true, Hosts.IsEmpty: true } }
-        && NodeFailures.Has(@case.Record, node, @case.Membership, @case.Board.Situation.Now);
+    public static bool Avoids(ServiceContext context, NodeName node) =>
+        context is { Record.FailedOn: not null, Definition: { Tree.HasDefaultRestartLimit: true, Hosts.IsEmpty: true } }
+        && NodeFailures.Has(context.Record, node, context.Membership, context.Now);
 
     private static ImmutableArray<DateTimeOffset> Recent(ServiceSituation situation) =>
         situation.Service.RestartTimes.RemoveAll(time => situation.Now - time >= FailureWindow.DefaultRestarts.Within);

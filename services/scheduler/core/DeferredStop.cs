@@ -3,13 +3,14 @@ using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Planners;
 
 namespace Quorate.Scheduler.Core;
 
 /// <summary>A planned stop that waits for the service's hard dependents.</summary>
 /// <remarks>
 /// The stop is pending but not sent. <see cref="StopOrderPlanner"/> stops the dependents and then releases it. Its deadline releases it in
-/// any case, also on a scheduler of an older release.
+/// any case.
 /// </remarks>
 internal static class DeferredStop
 {

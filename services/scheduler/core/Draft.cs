@@ -61,8 +61,7 @@ internal sealed class Draft(ServiceSituation situation)
         NodeAction action, NodeName node, Incarnation incarnation, string reason, NodeName? peer = null,
         CopySearch? search = null, bool adopts = false)
     {
-        DateTimeOffset deadline = situation.Now + situation.Timeouts.After(action, attempt: 1);
-        PendingOperation pending = PendingOn(action, node, incarnation, 1, deadline) with { Peer = peer, Search = search, Adopts = adopts };
+        PendingOperation pending = FirstAttempt(action, node, incarnation) with { Peer = peer, Search = search, Adopts = adopts };
         Next = Next with { Epoch = Next.NextEpoch, Pending = pending };
         Send(reason);
     }
@@ -70,11 +69,25 @@ internal sealed class Draft(ServiceSituation situation)
     /// <summary>Orders something of a node beside the owner, which runs on by the epoch it has.</summary>
     public void OrderBeside(NodeAction action, NodeName node, Incarnation incarnation, string reason, NodeName? peer)
     {
-        DateTimeOffset deadline = situation.Now + situation.Timeouts.After(action, attempt: 1);
         long epoch = Next.NextEpoch;
-        Next = Next with { NewestEpoch = epoch, Pending = PendingOn(action, node, incarnation, 1, deadline) with { Epoch = epoch, Peer = peer } };
+        Next = Next with { NewestEpoch = epoch, Pending = FirstAttempt(action, node, incarnation) with { Epoch = epoch, Peer = peer } };
         Send(reason);
     }
+
+    public PendingOperation FirstAttempt(NodeAction action, NodeName node, Incarnation incarnation) =>
+        PendingOn(action, node, incarnation, 1, DeadlineOf(action, 1));
+
+    public DateTimeOffset DeadlineOf(NodeAction action, int attempt) => situation.Now + situation.Timeouts.After(action, attempt);
+
+    /// <summary>Stores an operation as pending, with the deadline of that attempt.</summary>
+    public void SetAttempt(PendingOperation operation, int attempt) =>
+        Next = Next with { Pending = operation with { Attempt = attempt, Deadline = DeadlineOf(operation.Action, attempt) } };
+
+    /// <summary>Counts a failure, and sets the time of the next attempt (rule S13).</summary>
+    public void BackOff() => Next = Next with
+    {
+        StartFailures = Next.StartFailures + 1, RetryAt = situation.Now + situation.Timeouts.BackOff(Next.StartFailures + 1),
+    };
 
     /// <summary>An order by the configuration in force now.</summary>
     public PendingOperation PendingOn(NodeAction action, NodeName node, Incarnation incarnation, int attempt, DateTimeOffset deadline) =>
@@ -92,8 +105,7 @@ internal sealed class Draft(ServiceSituation situation)
     public void Fence(string reason)
     {
         PendingOperation pending = Next.Pending ?? throw new InvariantViolation($"{Next.Name}: no stop is pending");
-        DateTimeOffset deadline = situation.Now + situation.Timeouts.After(pending.Action, pending.Attempt);
-        Next = Next with { Pending = pending with { AwaitsFencing = true, Deadline = deadline } };
+        SetAttempt(pending with { AwaitsFencing = true }, pending.Attempt);
         _effects.Add(new Effect.Fence(new FenceNode
         {
             RequestId = string.Create(CultureInfo.InvariantCulture, $"stop failure {Next.Epoch} of {Next.Name}"),
@@ -275,16 +287,8 @@ internal sealed class Draft(ServiceSituation situation)
     /// <summary>Ends the journey and answers every command that waited for it.</summary>
     public void EndJourney(ResultCode result, string reason)
     {
-        if (Next.Journey is not { } journey)
-        {
-            return;
-        }
-
-        Next = Next with { Journey = null };
-        foreach (string requestId in journey.RequestIds)
-        {
-            Answer(requestId, result, journey.Reasons.Add(reason));
-        }
+        AnswerWaiting(result, reason);
+        Next = Next.Journey is null ? Next : Next with { Journey = null };
     }
 
     /// <summary>Answers every command that waits for the journey, which goes on without them.</summary>

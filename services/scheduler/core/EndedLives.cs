@@ -8,26 +8,13 @@ public static class EndedLives
     /// <summary>Those that may run the service, may still run it, may have received it, or were ordered something beside its owner. The service is told of each.</summary>
     public static IEnumerable<(NodeName Node, Incarnation Incarnation)> Of(ServiceRecord record, MembershipView membership)
     {
-        if (record is { Owner: { } owner, OwnerIncarnation: { } incarnation }
-            && membership.Of(owner, incarnation, record.Generation) == OwnerStanding.Ended)
-        {
-            yield return (owner, incarnation);
-        }
-
-        if (record.Hold is { } hold && membership.Of(hold.Node, hold.Incarnation, record.Generation) == OwnerStanding.Ended)
-        {
-            yield return (hold.Node, hold.Incarnation);
-        }
-
-        if (record.Receiver is { } receiver && membership.Of(receiver.Node, receiver.Incarnation, record.Generation) == OwnerStanding.Ended)
-        {
-            yield return (receiver.Node, receiver.Incarnation);
-        }
-
-        if (record.Pending is { } pending && pending.Incarnation != record.OwnerIncarnation
-            && membership.Of(pending.Node, pending.Incarnation, record.Generation) == OwnerStanding.Ended)
-        {
-            yield return (pending.Node, pending.Incarnation);
-        }
+        Hold?[] named =
+        [
+            record is { Owner: { } owner, OwnerIncarnation: { } incarnation } ? new(owner, incarnation) : null,
+            record.Hold,
+            record.Receiver,
+            record.Pending is { } pending && pending.Incarnation != record.OwnerIncarnation ? new(pending.Node, pending.Incarnation) : null,
+        ];
+        return named.OfType<Hold>().Where(each => membership.HasEnded(each, record)).Select(each => (each.Node, each.Incarnation));
     }
 }

@@ -3,7 +3,7 @@ using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
 using Quorate.Model.Resources;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Rules;
 
 namespace Quorate.Scheduler.Core;
 

@@ -22,11 +22,11 @@ internal sealed class HardDependencies(ClusterConfiguration configuration, Immut
 
     /// <summary>All services that depend on one, directly or through services that <paramref name="passes"/> accepts.</summary>
     public ImmutableArray<ServiceName> Dependents(ServiceName service, Func<ServiceName, bool>? passes = null) =>
-        Reach(service, DirectDependents, passes);
+        ServiceGraph.Reach(service, DirectDependents, passes);
 
     /// <summary>All services that one depends on, directly or through services that <paramref name="passes"/> accepts.</summary>
     public ImmutableArray<ServiceName> Dependencies(ServiceName service, Func<ServiceName, bool>? passes = null) =>
-        Reach(service, DirectDependencies, passes);
+        ServiceGraph.Reach(service, DirectDependencies, passes);
 
     /// <summary>The stop timeouts along the longest chain of dependents; zero for a service without dependents.</summary>
     public TimeSpan TimeToStopDependents(ServiceName service)
@@ -74,24 +74,4 @@ internal sealed class HardDependencies(ClusterConfiguration configuration, Immut
         ? known
         : _directDependents[service] =
             [.. configuration.TiedTo(service).Where(other => DirectDependencies(other).Contains(service)).Union(FormerDependents[service])];
-
-    /// <summary>All other services that <paramref name="neighbors"/> leads to, in name order.</summary>
-    public static ImmutableArray<ServiceName> Reach(
-        ServiceName start, Func<ServiceName, IEnumerable<ServiceName>> neighbors, Func<ServiceName, bool>? passes)
-    {
-        HashSet<ServiceName> found = [];
-        Queue<ServiceName> next = new(neighbors(start));
-        while (next.TryDequeue(out ServiceName name))
-        {
-            if (name != start && found.Add(name) && passes?.Invoke(name) != false)
-            {
-                foreach (ServiceName neighbor in neighbors(name))
-                {
-                    next.Enqueue(neighbor);
-                }
-            }
-        }
-
-        return [.. found.Order()];
-    }
 }

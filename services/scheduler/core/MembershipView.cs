@@ -64,6 +64,13 @@ public sealed class MembershipView
     public OwnerStanding Of(NodeName node, Incarnation incarnation, long sinceGeneration) =>
         Generation < sinceGeneration ? OwnerStanding.Unknown : Of(node, incarnation);
 
+    /// <summary>What is known about the incarnation that owns a service; null if the service has no owner.</summary>
+    internal OwnerStanding? OfOwner(ServiceRecord record) =>
+        record is { Owner: { } owner, OwnerIncarnation: { } incarnation } ? Of(owner, incarnation, record.Generation) : null;
+
+    /// <summary>True if an incarnation that a record names has ended.</summary>
+    internal bool HasEnded(Hold hold, ServiceRecord record) => Of(hold.Node, hold.Incarnation, record.Generation) == OwnerStanding.Ended;
+
     /// <summary>The incarnation of a node that is online now; null when it is not.</summary>
     public Incarnation? OnlineIncarnation(NodeName node) =>
         _byName.GetValueOrDefault(node) is { State: NodeState.Online, Incarnation: { } incarnation } ? incarnation : null;
@@ -88,6 +95,8 @@ public sealed class MembershipView
     public bool CanStartOn(NodeName node) => _byName.GetValueOrDefault(node) is
     { State: NodeState.Online, Incarnation: not null, IsDrained: false } member
         && member.Problems?.Any(problem => problem.BlocksStarts) != true;
+
+    internal MemberNode? Member(NodeName node) => _byName.GetValueOrDefault(node);
 
     /// <summary>The node's failed health checks.</summary>
     public IReadOnlyList<NodeProblem> ProblemsOf(NodeName node) => _byName.GetValueOrDefault(node)?.Problems ?? [];

@@ -3,6 +3,9 @@ using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core.Diagnostics;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Constraints;
+using Quorate.Scheduler.Core.Placement.Rules;
+using Quorate.Scheduler.Core.Placement.State;
 
 namespace Quorate.Scheduler.Core;
 
@@ -16,7 +19,7 @@ internal static class MigrationRetry
     public static bool ShouldLeave(
         NodeName owner, ServiceDefinition? guest, ClusterConfiguration configuration, MembershipView membership) =>
         guest is not null && (membership.IsDrained(owner) || membership.IsEvacuating(owner)
-            || !FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(guest, configuration), owner));
+            || !FailoverDomainScore.Allows(configuration, guest, owner));
 
     /// <summary>True if a guest that cannot migrate may be stopped on its owner.</summary>
     public static bool MayRestart(NodeName owner, MembershipView membership) =>
@@ -58,36 +61,36 @@ internal static class MigrationRetry
     }
 
     /// <summary>The next attempt for a guest whose migration has failed; null for any other service.</summary>
-    public static ServicePlan? Plan(Case @case, NodeName owner)
+    public static ServicePlan? Plan(ServiceContext context, NodeName owner)
     {
-        MembershipView membership = @case.Membership;
-        if (@case.Record.FailedMigration is not { } failed || !Lifecycle.IsMigratory(@case.Definition)
-            || !ShouldLeave(owner, @case.Definition, @case.Board.Situation.Configuration, membership))
+        MembershipView membership = context.Membership;
+        if (context.Record.FailedMigration is not { } failed || !Lifecycle.IsMigratory(context.Definition)
+            || !ShouldLeave(owner, context.Definition, context.Configuration, membership))
         {
             return null;
         }
 
-        if (Concern.MissingDependency(@case.Board, @case.Record) is { } missing)
+        if (DependencyRules.ReasonToStop(context.State, context.Record) is { } missing)
         {
-            return @case.Stopped(missing);
+            return context.Stop(missing);
         }
 
         bool isCurrent = failed.Occasion == OccasionOf(owner, membership);
-        if (isCurrent && @case.MustRest && @case.IsAskedAgain)
+        if (isCurrent && context.IsBackingOff && context.IsRepeated)
         {
-            return @case.LeaveBusy($"its migration failed; it keeps running on {owner} until the next attempt");
+            return context.Postpone($"its migration failed; it keeps running on {owner} until the next attempt");
         }
 
-        NodeName? target = Without(@case, isCurrent ? failed.Targets.Add(owner) : [owner]).Choose(Score.Illegal, isLastResort: false)
-            ?? Without(@case, [owner]).Choose(Score.Illegal, isLastResort: !membership.IsEvacuating(owner));
-        return target is { } node ? @case.PutOn(node, PlacementAction.Migrate, $"its last migration from {owner} failed; trying {node}")
+        NodeName? target = Without(context, isCurrent ? failed.Targets.Add(owner) : [owner]).BestNode(isLastResort: false)
+            ?? Without(context, [owner]).BestNode(isLastResort: !membership.IsEvacuating(owner));
+        return target is { } node ? context.PlaceOn(node, PlacementAction.Migrate, $"its last migration from {owner} failed; trying {node}")
             : MayRestart(owner, membership) ? null
-            : @case.LeaveBusy($"its migration failed; it keeps running on {owner} because no other node can take it");
+            : context.Postpone($"its migration failed; it keeps running on {owner} because no other node can take it");
     }
 
-    private static Case Without(Case @case, ImmutableArray<NodeName> nodes) => @case with
+    private static ServiceContext Without(ServiceContext context, ImmutableArray<NodeName> nodes) => context with
     {
-        Scores = [.. @case.Scores.Select(score => nodes.Contains(score.Node) ? score with { Score = Score.Illegal } : score)],
+        Scores = [.. context.Scores.Select(score => nodes.Contains(score.Node) ? score with { Score = Score.Illegal } : score)],
     };
 
     private static string? OccasionOf(NodeName owner, MembershipView membership) =>

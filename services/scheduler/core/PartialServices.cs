@@ -6,7 +6,7 @@ namespace Quorate.Scheduler.Core;
 /// <summary>The rules for a service that runs without some of its resources, such as an added one that failed.</summary>
 public static class PartialServices
 {
-    /// <summary>The labels of the subtrees that the service runs without. Empty if its owner is of an older release.</summary>
+    /// <summary>The labels of the subtrees that the service runs without. A row of an old release may lack them.</summary>
     public static ImmutableArray<string> LeftStopped(ServiceRecord record) => record.IsPartial ? record.LeftStopped : [];
 
     /// <summary>True if the owner names other subtrees than the record.</summary>
@@ -22,9 +22,7 @@ public static class PartialServices
     {
         ImmutableArray<string> labels = [.. report.LeftStopped ?? []];
 
-        // An older executor names none. Its inventory tells when the service is whole again.
-        bool isPartial = !labels.IsEmpty || draft.Next is { IsPartial: true, LeftStopped.IsEmpty: true };
-        draft.Next = draft.Next with { IsPartial = isPartial, LeftStopped = labels };
+        draft.Next = draft.Next with { IsPartial = !labels.IsEmpty, LeftStopped = labels };
         if (!labels.IsEmpty)
         {
             draft.Become(draft.Next.State, $"{draft.Next.Reason} {Without(draft.Next, report.Detail)}");

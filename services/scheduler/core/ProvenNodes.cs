@@ -5,7 +5,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Rules;
 
 namespace Quorate.Scheduler.Core;
 

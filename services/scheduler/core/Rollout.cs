@@ -54,7 +54,7 @@ public sealed class Rollout(PlacementSituation situation, ClusterConfiguration? 
     {
         ServiceChange? change = situation.Changes.GetValueOrDefault(record.Name);
         bool isBehind = change is not null || record.Journey is { Intent: Intent.Reconfigure }
-            || (record.State == ServiceState.Started && Concern.HasNewRules(situation, record));
+            || (record.State == ServiceState.Started && AffectedServices.HasNewRules(situation, record));
         return record.Owner is null || !isBehind ? null
             : Waiting(record, Obstacle(record) ?? (change is { Kind: ServiceChangeKind.Defer } ? change.Reason : StateOf(record)));
     }
@@ -98,7 +98,7 @@ public sealed class Rollout(PlacementSituation situation, ClusterConfiguration? 
     private string? PlanOf(ServiceRecord record) => Plans[record.Name].FirstOrDefault()?.Reason;
 
     private ILookup<ServiceName, ServicePlan> Plans =>
-        field ??= SturdyPlanner.Plan(situation, new PlacementEvent.Sweep()).Services.ToLookup(plan => plan.Service);
+        field ??= FaultIsolatingPlanner.Plan(situation, new PlacementEvent.Sweep()).Services.ToLookup(plan => plan.Service);
 
     private string? Obstacle(ServiceRecord record) => situation.Membership switch
     {

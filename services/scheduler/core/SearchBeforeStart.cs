@@ -152,7 +152,6 @@ internal static class SearchBeforeStart
     public static void Block(Draft draft, string obstacle)
     {
         OwedSearch owed = draft.Next.OwedSearch ?? new();
-        int attempts = draft.Next.StartFailures + 1;
         string reason = $"not started: {obstacle}";
         draft.Next = draft.Next with { OwedSearch = owed with { Obstacle = reason, AdoptsOnly = false } };
         draft.Become(ServiceState.Stopped, reason);
@@ -162,8 +161,7 @@ internal static class SearchBeforeStart
         }
         else
         {
-            DateTimeOffset retryAt = draft.Situation.Now + draft.Situation.Timeouts.BackOff(attempts);
-            draft.Next = draft.Next with { StartFailures = attempts, RetryAt = retryAt };
+            draft.BackOff();
         }
 
         draft.EndJourney(ResultCode.Fail, draft.Next.Reason);
@@ -334,8 +332,7 @@ internal static class SearchBeforeStart
 
     private static void Send(Draft draft, PendingOperation start, int attempt, string reason)
     {
-        DateTimeOffset deadline = draft.Situation.Now + draft.Situation.Timeouts.After(start.Action, attempt);
-        draft.Next = draft.Next with { Pending = start with { Attempt = attempt, Deadline = deadline } };
+        draft.SetAttempt(start, attempt);
         draft.Send(reason);
     }
 }

@@ -67,7 +67,7 @@ public sealed record ServiceChange(ServiceChangeKind Kind, ImmutableSortedSet<st
             : change with { Rename = rename, Kind = record.Owner is null ? change.Kind : ServiceChangeKind.Stop };
     }
 
-    /// <summary>An older executor refuses a rename, and so does one whose agents do not find their resources under the new names.</summary>
+    /// <summary>An executor refuses a rename if its agents do not find their resources under the new names.</summary>
     private static ServiceChange AsRename(ServiceChange change, ServiceRecord record, string? obstacle, ClusterConfiguration after)
     {
         if (record is not { State: ServiceState.Started, PrunedFor: null })

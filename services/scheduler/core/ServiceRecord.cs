@@ -232,6 +232,12 @@ public sealed record ServiceRecord
     /// <summary>True when its journey goes on with the planner's next word.</summary>
     public bool AwaitsPlacement => Journey is not null && Owner is null && IsIdle;
 
+    /// <summary>True for a started service that is neither frozen nor in a workflow, so that a plan may move or stop it.</summary>
+    internal bool IsSteady => this is { State: ServiceState.Started, IsFrozen: false, Journey: null, Pending: null };
+
+    /// <summary>True while a requested migration waits for its plan.</summary>
+    internal bool AwaitsMigration => this is { State: ServiceState.Started, Pending: null, Journey.Intent: Intent.Migrate };
+
     /// <summary>True while no start or stop is under way; a probe changes nothing and stands in nobody's way.</summary>
     public bool IsIdle => Pending is null or { Action: NodeAction.Probe };
 

@@ -7,7 +7,7 @@ namespace Quorate.Scheduler.Core;
 /// <summary>The transitions of a renamed service.</summary>
 /// <remarks>
 /// The new name becomes an owner beside the old name, in the same incarnation, and sends a condstart that names the old one. The old
-/// name gives up its owner only after the node has confirmed. An older executor refuses a condstart of a service that it does not run.
+/// name gives up its owner only after the node has confirmed.
 /// </remarks>
 internal static class ServiceRename
 {
@@ -64,7 +64,6 @@ internal static class ServiceRename
     private static void TakeOver(Draft draft, ServiceRecord old, Hold place, string reason)
     {
         Continue(draft, old);
-        DateTimeOffset deadline = draft.Situation.Now + draft.Situation.Timeouts.After(NodeAction.Condstart, attempt: 1);
         draft.Next = draft.Next with { Journey = new(Intent.Start) { Target = place.Node } };
         draft.Next = draft.Next with
         {
@@ -72,7 +71,7 @@ internal static class ServiceRename
             OwnerIncarnation = place.Incarnation,
             RunsBy = draft.Situation.Configuration.Digest,
             Epoch = draft.Next.NextEpoch,
-            Pending = draft.PendingOn(NodeAction.Condstart, place.Node, place.Incarnation, 1, deadline)
+            Pending = draft.FirstAttempt(NodeAction.Condstart, place.Node, place.Incarnation)
                 with { RenamedFrom = new(old.Name, old.NextEpoch) },
         };
         draft.Become(ServiceState.Starting, reason);

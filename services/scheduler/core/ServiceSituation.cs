@@ -43,7 +43,5 @@ public sealed record ServiceSituation
     public ServiceDefinition? Definition => Configuration.FindService(Service.Name);
 
     /// <summary>What is known about the owner's incarnation; null without owner.</summary>
-    internal OwnerStanding? OwnerStanding => Service is { Owner: { } owner, OwnerIncarnation: { } incarnation }
-        ? Membership.Of(owner, incarnation, Service.Generation)
-        : null;
+    internal OwnerStanding? OwnerStanding => Membership.OfOwner(Service);
 }

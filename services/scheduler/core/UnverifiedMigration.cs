@@ -42,12 +42,7 @@ internal static class UnverifiedMigration
 
     public static Decision PostponeStart(Draft draft, NodeName target)
     {
-        int attempts = draft.Next.StartFailures + 1;
-        draft.Next = draft.Next with
-        {
-            StartFailures = attempts,
-            RetryAt = draft.Situation.Now + draft.Situation.Timeouts.BackOff(attempts),
-        };
+        draft.BackOff();
         draft.Become(ServiceState.Stopped, Reason(draft, target));
         draft.EndJourney(ResultCode.FencePending, draft.Next.Reason);
         return draft.Done(draft.Next.Reason);

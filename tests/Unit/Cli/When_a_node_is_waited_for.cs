@@ -74,6 +74,7 @@ public sealed class When_a_node_is_waited_for
     {
         Name = ServiceName.Parse(name),
         State = owner is null ? ServiceState.Failed : ServiceState.Started,
+        Health = owner is null ? ServiceHealth.Down : ServiceHealth.Ok,
         Owner = owner is null ? null : new(owner),
         LastOwner = new(last),
         Epoch = 1,

@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 using Quorate.Tests.Unit.Scheduler;
 
 namespace Quorate.Tests.Unit.Clones;
@@ -25,7 +26,7 @@ public sealed class When_a_clone_is_placed
     }
 
     [Fact]
-    public void An_older_node_gets_no_instance()
+    public void A_node_that_has_not_reported_its_attributes_gets_no_instance()
     {
         ClonedCluster cluster = new ClonedCluster(Proxy() + Address, old: "a").Start();
 
@@ -35,7 +36,7 @@ public sealed class When_a_clone_is_placed
         cluster.Cluster.Now += TimeSpan.FromSeconds(20);
 
         Assert.Empty(cluster.Settle().Operations);
-        Assert.Contains("older release", cluster.Cluster["clone:proxy@a"].Reason, StringComparison.Ordinal);
+        Assert.Contains("has not reported that it can run clones", cluster.Cluster["clone:proxy@a"].Reason, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -291,7 +292,8 @@ public sealed class When_a_clone_is_placed
     {
         Cluster cluster = new Cluster("a", "b", "c").InForce(1, ClonedCluster.Database + "<service name='ip' depend='primary:db'/>");
 
-        Assert.Equal(["a", "b", "c", "a", "a"], WhatIf.Plan(cluster.Configuration, [], []).Services.Select(plan => plan.Node?.Value));
+        Assert.Equal(["a", "b", "c", "a", "a"],
+            OfflinePlanner.Plan(cluster.Configuration, [], []).Services.Select(plan => plan.Node?.Value));
     }
 
     private static string Proxy(string attributes = "", string file = "/a") =>

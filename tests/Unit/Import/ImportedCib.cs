@@ -4,7 +4,7 @@ using Quorate.Cli.Import;
 using Quorate.Cli.Import.Cib;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 using Quorate.Tests.Unit.House;
 
 namespace Quorate.Tests.Unit.Import;
@@ -69,7 +69,7 @@ internal sealed class ImportedCib(string cib, string? corosync = null)
     /// <param name="attributes">NODE:NAME=VALUE, separated by spaces.</param>
     public ImmutableDictionary<ServiceName,
     NodeName> Place(string down, ImmutableDictionary<ServiceName, NodeName> running, string attributes) =>
-        WhatIf.Plan(
+        OfflinePlanner.Plan(
                 Import.Configuration!, down.Length == 0 ? [] : [new(down)], running,
                 attributes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(text => text.Split(':', '='))
                     .Select(parts => new NodeAttributeValue { Node = new(parts[0]), Name = parts[1], Value = parts[2] }))

@@ -7,6 +7,7 @@ using Quorate.Model.Resources;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Attributes;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Tests.Unit.Placement;
 

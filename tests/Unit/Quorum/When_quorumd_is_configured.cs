@@ -4,7 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Health;
 using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 using Quorate.Tests.Unit.Model;
 
 namespace Quorate.Tests.Unit.Quorum;
@@ -29,7 +29,7 @@ public sealed class When_quorumd_is_configured
         ClusterConfiguration configuration = Configure(xml, nodes);
 
         MembershipChanged? membership = Evaluate(configuration, online);
-        WhatIfPlan plan = WhatIf.Plan(
+        OfflinePlan plan = OfflinePlanner.Plan(
             configuration, [.. configuration.Nodes.Skip(online).Select(node => node.Name)],
             ImmutableDictionary<ServiceName, NodeName>.Empty);
 

@@ -34,12 +34,12 @@ public sealed class When_servers_report
             .Select(server => server.State));
 
     [Fact]
-    public void A_server_that_never_reported_may_run_an_older_release()
+    public void A_server_that_never_reported_is_called_that()
     {
         ProblemView problem = Assert.Single(ReportHistory.Empty.Play(Silent, [Of("n1"), Of("n2")]).All());
 
         Assert.Equal("n3/silent/down", Problems.KeyOf(problem));
-        Assert.Contains("older release", problem.Remedy, StringComparison.Ordinal);
+        Assert.Contains("never reported", problem.Remedy, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Tests.Unit.Scheduler;
 
@@ -18,7 +19,7 @@ public sealed class When_a_chain_of_dependencies_is_simulated
             Cluster expected = RandomCluster(seed);
             Cluster foretold = RandomCluster(seed);
 
-            WhatIfPlan offline = WhatIf.Plan(expected.Configuration, [], []);
+            OfflinePlan offline = OfflinePlanner.Plan(expected.Configuration, [], []);
             foretold.Settle(new PlacementEvent.QuorumFormed());
             PlanInFull(expected);
 
@@ -41,12 +42,12 @@ public sealed class When_a_chain_of_dependencies_is_simulated
             Configuration = configuration,
             Services = [.. configuration.Services.Select(service => ServiceRecord.New(service.Name, Cluster.Start))],
         };
-        (WhatIfPlan? offline, ForecastOutcome? outcome, Decision? stop) = (null, null, null);
+        (OfflinePlan? offline, ForecastOutcome? outcome, Decision? stop) = (null, null, null);
 
         Thread thread = new(
             () =>
             {
-                offline = WhatIf.Plan(configuration, [], []);
+                offline = OfflinePlanner.Plan(configuration, [], []);
                 outcome = Forecast.Of(new() { Situation = situation, Causes = [new PlacementEvent.QuorumFormed()], ChangeOf = _ => null });
                 ServiceSituation first = new Cluster("a").Service("s0").Running("s0", "a").Situation("s0");
                 stop = Lifecycle.Decide(

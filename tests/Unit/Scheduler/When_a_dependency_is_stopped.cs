@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Tests.Unit.Scheduler;
 

@@ -1,5 +1,5 @@
 using Quorate.Contracts;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Rules;
 
 namespace Quorate.Tests.Unit.Scheduler;
 

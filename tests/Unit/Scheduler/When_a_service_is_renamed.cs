@@ -169,16 +169,6 @@ public sealed class When_a_service_is_renamed
         Assert.Contains("n2 refused to rename them", second.Reason, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void An_owner_of_an_older_release_is_not_asked_to_rename()
-    {
-        Cluster cluster = Running().InForce(2, Service("shop"));
-        cluster.Searching.Remove("n2");
-
-        Assert.Null(cluster.Place("shop", Sweep).Ordered());
-        AssertRestarts(cluster);
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Tests.Unit.Scheduler;
 
@@ -13,8 +14,8 @@ public sealed class When_asking_what_if
         Cluster cluster = new Cluster("a", "b", "c").Domain("d", "a(1) b(2)", ordered: true)
             .Service("moves", "d").Service("off", autostart: false).Service("orphan", "d").Service("stays");
 
-        WhatIfPlan plan = WhatIf.Plan(cluster.Configuration, [], Owners(("moves", "b"), ("stays", "c")));
-        WhatIfPlan without = WhatIf.Plan(cluster.Configuration, [new("a")], Owners(("moves", "b"), ("orphan", "a")));
+        OfflinePlan plan = OfflinePlanner.Plan(cluster.Configuration, [], Owners(("moves", "b"), ("stays", "c")));
+        OfflinePlan without = OfflinePlanner.Plan(cluster.Configuration, [new("a")], Owners(("moves", "b"), ("orphan", "a")));
 
         Assert.True(plan.IsQuorate);
         Assert.Equal(["Relocate a", "MarkDisabled ", "Start a", "LeaveAlone c"], plan.Services.Select(Text));
@@ -26,7 +27,7 @@ public sealed class When_asking_what_if
     {
         Cluster cluster = new Cluster("a", "b", "c").Service("s").Service("t").Service("u");
 
-        WhatIfPlan plan = WhatIf.Plan(cluster.Configuration, [new("a"), new("b")], Owners(("s", "c"), ("t", "a")));
+        OfflinePlan plan = OfflinePlanner.Plan(cluster.Configuration, [new("a"), new("b")], Owners(("s", "c"), ("t", "a")));
 
         Assert.False(plan.IsQuorate);
         Assert.Equal(["Stop ", "LeaveAlone ", "LeaveAlone "], plan.Services.Select(Text));
@@ -38,7 +39,7 @@ public sealed class When_asking_what_if
     {
         Cluster cluster = new Cluster("a", "b").Service("z").Service("m").Service("b").Service("n");
 
-        WhatIfPlan plan = WhatIf.Plan(cluster.Configuration, [], Owners(("n", "a")));
+        OfflinePlan plan = OfflinePlanner.Plan(cluster.Configuration, [], Owners(("n", "a")));
 
         Assert.Equal(["Start b", "Start a", "Start b", "LeaveAlone a"], plan.Services.OrderBy(service => cluster.Configuration.PositionOf(service.Service)).Select(Text));
     }
@@ -48,7 +49,7 @@ public sealed class When_asking_what_if
     {
         Cluster cluster = new Cluster("a").Service("web", depend: "service:app").Service("app", depend: "service:db").Service("db");
 
-        Assert.All(WhatIf.Plan(cluster.Configuration, [], Owners()).Services, service => Assert.Equal("Start a", Text(service)));
+        Assert.All(OfflinePlanner.Plan(cluster.Configuration, [], Owners()).Services, service => Assert.Equal("Start a", Text(service)));
     }
 
     private static string Text(ServicePlan plan) => $"{plan.Action} {plan.Node}";

@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Tests.Unit.Scheduler;
 
@@ -117,7 +118,7 @@ public sealed class When_services_are_tied_to_each_other
     [Fact]
     public void What_if_finds_it_too()
     {
-        WhatIfPlan plan = WhatIf.Plan(
+        OfflinePlan plan = OfflinePlanner.Plan(
             Four().Configuration,
             [new("n1")],
             new Dictionary<ServiceName, NodeName> { [new("service:c")] = new("n2"), [new("service:b")] = new("n4"), [new("service:a")] = new("n1") }.ToImmutableDictionary());

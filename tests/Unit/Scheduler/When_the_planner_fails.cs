@@ -16,7 +16,7 @@ public sealed class When_the_planner_fails
     {
         Cluster cluster = Break(new Cluster("n1", "n2").Service("a").Service("b").Service("c").Running("b", "n1"), "b");
 
-        PlacementPlan plan = SturdyPlanner.Plan(cluster.Placement, All);
+        PlacementPlan plan = FaultIsolatingPlanner.Plan(cluster.Placement, All);
 
         Assert.Equal(["service:b"], plan.LeftOut.Keys.Select(name => name.Value));
         Assert.Equal([("service:a", PlacementAction.Start), ("service:c", PlacementAction.Start)], plan.Services.Select(service => (service.Service.Value, service.Action)));
@@ -28,8 +28,8 @@ public sealed class When_the_planner_fails
     {
         Cluster cluster = Break(new Cluster("n1", "n2").Service("b").Service("c").Ties("c", "b", colocate: Colocation.Never).Running("b", "n1"), "b");
 
-        PlacementPlan swept = SturdyPlanner.Plan(cluster.Placement, new PlacementEvent.Sweep());
-        PlacementPlan asked = SturdyPlanner.Plan(cluster.Placement, new PlacementEvent.ServicesNeedPlacement([new("service:c")]));
+        PlacementPlan swept = FaultIsolatingPlanner.Plan(cluster.Placement, new PlacementEvent.Sweep());
+        PlacementPlan asked = FaultIsolatingPlanner.Plan(cluster.Placement, new PlacementEvent.ServicesNeedPlacement([new("service:c")]));
 
         Assert.Equal("service:b", Assert.Single(swept.LeftOut).Key.Value);
         Assert.All([swept, asked], plan => Assert.Equal((PlacementAction.Start, "n2"), (Assert.Single(plan.Services).Action, plan.Services[0].Node?.Value)));
@@ -41,7 +41,7 @@ public sealed class When_the_planner_fails
     {
         Cluster cluster = Break(new Cluster("n1").Service("b").Service("alone", exclusive: 1).Running("b", "n1"), "b");
 
-        Assert.Equal(PlacementAction.LeaveAlone, Assert.Single(SturdyPlanner.Plan(cluster.Placement, All).Services).Action);
+        Assert.Equal(PlacementAction.LeaveAlone, Assert.Single(FaultIsolatingPlanner.Plan(cluster.Placement, All).Services).Action);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class When_the_planner_fails
     {
         Cluster cluster = Break(new Cluster("n1", "n2").Service("b").Running("b", "n1").Service("x", exclusive: 1).Service("y", exclusive: 2), "b");
 
-        PlacementPlan plan = SturdyPlanner.Plan(cluster.Placement, All);
+        PlacementPlan plan = FaultIsolatingPlanner.Plan(cluster.Placement, All);
 
         Assert.Equal([(PlacementAction.Start, "n2"), (PlacementAction.LeaveAlone, null)], plan.Services.Select(service => (service.Action, service.Node?.Value)));
     }
@@ -59,7 +59,7 @@ public sealed class When_the_planner_fails
     {
         Cluster cluster = Break(new Cluster("n1").Service("b").Running("b", "n1").Park("b").Service("a"), "b");
 
-        PlacementPlan plan = SturdyPlanner.Plan(cluster.Placement, All);
+        PlacementPlan plan = FaultIsolatingPlanner.Plan(cluster.Placement, All);
 
         Assert.Empty(plan.LeftOut);
         Assert.Equal(PlacementAction.Start, Assert.Single(plan.Services).Action);
@@ -73,7 +73,8 @@ public sealed class When_the_planner_fails
         Cluster cluster = Break(new Cluster("n1").Service("a").Service("b").At("b", ServiceState.Disabled), "b");
         cluster.With("b", record => record with { Journey = record.Journey! with { RequestIds = ["r1"] } }); // there: it is broken by it
 
-        ServicePlan plan = Assert.Single(SturdyPlanner.Plan(cluster.Placement, new PlacementEvent.Sweep()).Services, plan => plan.Service.Name == "b");
+        ServicePlan plan = Assert.Single(
+            FaultIsolatingPlanner.Plan(cluster.Placement, new PlacementEvent.Sweep()).Services, plan => plan.Service.Name == "b");
 
         Assert.Equal((PlacementAction.GiveUp, ResultCode.Fail), (plan.Action, plan.Result));
         Assert.StartsWith("an internal error", plan.Reason, StringComparison.Ordinal);
@@ -84,7 +85,7 @@ public sealed class When_the_planner_fails
     {
         Cluster cluster = new Cluster("n1").Service("a");
 
-        PlacementPlan plan = SturdyPlanner.Plan(cluster.Placement, All);
+        PlacementPlan plan = FaultIsolatingPlanner.Plan(cluster.Placement, All);
 
         Assert.Empty(plan.LeftOut);
         Assert.Equal(PlacementAction.Start, Assert.Single(plan.Services).Action);

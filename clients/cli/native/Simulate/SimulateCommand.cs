@@ -6,7 +6,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Cli.Simulate;
 
@@ -81,7 +81,7 @@ internal static class SimulateCommand
             return ExitCode.Usage;
         }
 
-        WhatIfPlan plan = WhatIf.Plan(configuration, nodesDown, owners, values.Count == 0 ? null : values);
+        OfflinePlan plan = OfflinePlanner.Plan(configuration, nodesDown, owners, values.Count == 0 ? null : values);
         await Console.Out.WriteLineAsync(asJson ? SimulateOutput.Json(plan) : SimulateOutput.Table(plan));
         IEnumerable<ClusterNode> lost = configuration.Nodes.Where(node => plan.IsQuorate && nodesDown.Contains(node.Name));
         foreach (string warning in TakeoverConditions.Of(configuration, lost))

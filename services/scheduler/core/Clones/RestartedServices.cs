@@ -1,6 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Scheduler.Core.Health;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.State;
 
 namespace Quorate.Scheduler.Core.Clones;
 
@@ -13,12 +13,12 @@ internal sealed class RestartedServices
     private readonly ServiceRecord[] _open;
     private readonly DateTimeOffset _beganAt;
 
-    public RestartedServices(Board board, ServiceName[] instances, DateTimeOffset beganAt)
+    public RestartedServices(PlacementState state, ServiceName[] instances, DateTimeOffset beganAt)
     {
         _beganAt = beganAt;
         _open =
         [
-            .. ServiceUsers.With(board.Situation.Configuration, instances).Order().Select(board.Find).OfType<ServiceRecord>()
+            .. ServiceUsers.With(state.Configuration, instances).Order().Select(state.Find).OfType<ServiceRecord>()
                 .Where(record => record is { IsSwitchedOff: false, IsDormant: false } or { DisabledFor: not null }
                     && (instances.Contains(record.Name) || record.Since >= beganAt || record.Checks?.HasFailedSince(beganAt) == true)
                     && (record.State != ServiceState.Started || record.AwaitsCheck)),

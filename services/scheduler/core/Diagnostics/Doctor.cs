@@ -63,7 +63,7 @@ public static class Doctor
         NodeName name = node.Node.Name;
         if (node.Inspection is not { Incomplete: null })
         {
-            string reason = node.Inspection?.Incomplete ?? "the node did not respond or runs an older release";
+            string reason = node.Inspection?.Incomplete ?? "the node did not respond";
             yield return new(Warning, $"Cannot check the software on {name}: {reason}.", "Check the node's log, then repeat.");
         }
         else if (node.Inspection.DeferredResources is > 0 and int count)

@@ -5,7 +5,7 @@ using Quorate.Contracts.Views;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
 using Quorate.Model.Resources;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Rules;
 
 namespace Quorate.Scheduler.Core.Diagnostics;
 
@@ -65,8 +65,7 @@ public sealed class EditCheck
                 + $"{string.Join(", ", same)}: {same.Key.Reason.TrimEnd('.')}; a start or failover of the service there would fail");
         IEnumerable<ConfigProblem> gaps =
             from asked in responses
-            let reason = asked.Response?.Incomplete
-                ?? (asked.Response?.Problems is null ? "the node does not respond or runs an older release" : null)
+            let reason = asked.Response?.Incomplete ?? (asked.Response?.Problems is null ? "the node does not respond" : null)
             where reason is not null
             group asked.Node by reason into same
             select new ConfigProblem(ConfigSeverity.Warning, ProblemCode.ResourceNotChecked, 0,

@@ -27,7 +27,7 @@ internal static class OutageFindings
         return node.Node.OnLeaseLoss == OnLeaseLoss.Keep
             ? (suits && seconds > 0 ? $"keep running for at least {seconds} s" : "keep running", null)
             : ("stop when the lease expires", !suits ? null
-                : seconds > 0 ? "If this lasts, finish any upgrade, and check that the fence agents are known to cut the power."
+                : seconds > 0 ? "If this lasts, check that the fence agents are known to cut the power."
                 : $"To keep them running, add <fence_daemon ride_through=\"{RideThrough.SecondsDefault}\"/> with: quorate config edit");
     }
 }

@@ -1,7 +1,7 @@
 using Quorate.Contracts.Views;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core.Attributes;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Capacity;
 
 namespace Quorate.Scheduler.Core.Diagnostics;
 

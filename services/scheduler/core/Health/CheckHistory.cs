@@ -29,7 +29,7 @@ internal sealed record CheckHistory
     public static bool IsNews(ServiceRecord record, string? reported) =>
         reported != record.Checks?.Result && (reported, record.Checks?.Result) is not (CheckResult.Pending, CheckResult.Failed);
 
-    /// <summary>Takes the report of a started service's owner. An older executor reports null.</summary>
+    /// <summary>Takes the report of a started service's owner. It is null while the owner runs no checks.</summary>
     public static void Note(Draft draft, string? reported)
     {
         ServiceRecord service = draft.Next;

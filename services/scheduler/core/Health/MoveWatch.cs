@@ -37,10 +37,10 @@ internal sealed record MoveWatch(ClusterView Before, NodeName? Drained = null)
 
     private TimeSpan ActiveAt { get; init; }
 
-    /// <summary>On a node of an older release, which reports no checks, a started service counts.</summary>
+    /// <summary>A started service whose record has no check result counts as working.</summary>
     public static bool Works(ServiceView service) => service is
     {
-        State: ServiceState.Started, Health: null or ServiceHealth.Ok or ServiceHealth.Degraded, CheckResult: null or CheckResult.Passed,
+        State: ServiceState.Started, Health: ServiceHealth.Ok or ServiceHealth.Degraded, CheckResult: null or CheckResult.Passed,
     };
 
     public static string Describe(IEnumerable<ServiceView> services) => PlainText.Line(string.Join("; ", services.Select(service =>
@@ -97,6 +97,5 @@ internal sealed record MoveWatch(ClusterView Before, NodeName? Drained = null)
         || (old.IsDisplaced && Before.Nodes.Any(node => node.Name == Drained && node.IsDrained));
 
     private bool IsUnsettled(ServiceView old, ServiceView now) =>
-        now is not ({ Health: ServiceHealth.Off } or { Health: null, State: ServiceState.Disabled })
-        && (Superseded.Contains(now.Name) ? IsNewFailure(old, now) : !Works(now) || HasLostPart(old, now));
+        now.Health != ServiceHealth.Off && (Superseded.Contains(now.Name) ? IsNewFailure(old, now) : !Works(now) || HasLostPart(old, now));
 }

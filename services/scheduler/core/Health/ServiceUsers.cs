@@ -7,19 +7,8 @@ namespace Quorate.Scheduler.Core.Health;
 internal static class ServiceUsers
 {
     /// <summary>The services, and all that follow or need one of them, directly or through others.</summary>
-    public static HashSet<ServiceName> With(ClusterConfiguration configuration, IEnumerable<ServiceName> services)
-    {
-        HashSet<ServiceName> found = [];
-        Stack<ServiceName> next = new(services);
-        while (next.TryPop(out ServiceName used))
-        {
-            if (found.Add(used))
-            {
-                configuration.TiedTo(used).Where(other => configuration.FindService(other)?.Needs.Contains(used) == true)
-                    .Concat(configuration.FollowersOf(used).Select(follower => follower.Name)).ToList().ForEach(next.Push);
-            }
-        }
-
-        return found;
-    }
+    public static HashSet<ServiceName> With(ClusterConfiguration configuration, IEnumerable<ServiceName> services) =>
+        [.. ServiceGraph.Closure(services, used => configuration.TiedTo(used)
+            .Where(other => configuration.FindService(other)?.Needs.Contains(used) == true)
+            .Concat(configuration.FollowersOf(used).Select(follower => follower.Name)))];
 }

@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Placement.State;
 
 namespace Quorate.Scheduler.Core.Placement;
 
@@ -78,10 +79,10 @@ internal static class MovePacing
     }
 
     /// <summary>The plan with the deferral that may replace it. Clones and their followers have an order of their own.</summary>
-    public static ServicePlan WithDeferral(Case @case, ServicePlan plan) =>
+    public static ServicePlan WithDeferral(ServiceContext context, ServicePlan plan) =>
         plan.Action is PlacementAction.Relocate or PlacementAction.Replace or PlacementAction.Condstop
-        && @case is { Definition: { InClone: null, Hosts.IsEmpty: true }, Board.Layout: null }
-            ? plan with { Deferral = @case.LeaveBusy($"it waits for its turn: {plan.Reason}") }
+        && context is { Definition: { InClone: null, Hosts.IsEmpty: true }, State.Correction: null }
+            ? plan with { Deferral = context.Postpone($"it waits for its turn: {plan.Reason}") }
             : plan;
 
     /// <summary>Such a plan may count on the other moves of its evaluation.</summary>
@@ -95,18 +96,8 @@ internal static class MovePacing
         record is { Checks.IsDisplaced: true } and not { State: ServiceState.Disabled, DisabledFor: null }
             and ({ StartFailures: > 0 } or { Checks.Result: CheckResult.Failed });
 
-    private static HashSet<ServiceName> GroupOf(ClusterConfiguration configuration, ServiceName service)
-    {
-        HashSet<ServiceName> group = [service];
-        Queue<ServiceName> next = new(group);
-        while (next.TryDequeue(out ServiceName name))
-        {
-            Bond.Of(configuration, name).Select(bond => bond.Other).Concat(configuration.Holdings.RivalsOf(name))
-                .Concat(configuration.FollowersOf(name).Select(follower => follower.Name)).Where(group.Add).ToList().ForEach(next.Enqueue);
-        }
-
-        return group;
-    }
+    private static HashSet<ServiceName> GroupOf(ClusterConfiguration configuration, ServiceName service) =>
+        [.. ServiceGraph.Closure([service], name => ServiceGraph.Neighbors(configuration, name))];
 
     /// <param name="CountsUnchecked">A daemon can still be starting until its first check has passed.</param>
     private readonly record struct Limit(int Count, TimeSpan AgeMax, bool CountsUnchecked)

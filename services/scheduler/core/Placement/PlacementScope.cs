@@ -27,21 +27,10 @@ public sealed class PlacementScope(ClusterConfiguration configuration)
     public ImmutableSortedSet<ServiceName> Around(IEnumerable<ServiceName> services) => HasExclusiveServices ? All.Union(services)
         : Tied(services) is var tied && tied.Overlaps(_usingCapacity) ? Tied(tied.Union(_usingCapacity)) : tied;
 
-    internal ImmutableSortedSet<ServiceName> Tied(IEnumerable<ServiceName> services)
-    {
-        HashSet<ServiceName> found = [];
-        Queue<ServiceName> next = new(services.Concat(_exclusive).Concat(CloneMembers));
-        while (next.TryDequeue(out ServiceName name))
-        {
-            if (found.Add(name))
-            {
-                Bond.Of(configuration, name).ToList().ForEach(constraint => next.Enqueue(constraint.Other));
-                configuration.FindService(name)?.Preferences.ToList().ForEach(preference => next.Enqueue(preference.Target));
-                configuration.FindService(name)?.Hosts.SelectMany(host => host.Hosts).ToList().ForEach(next.Enqueue);
-                configuration.FollowersOf(name).ToList().ForEach(follower => next.Enqueue(follower.Name));
-                configuration.Holdings.RivalsOf(name).ToList().ForEach(next.Enqueue);
-            }
-        }
-        return [.. found];
-    }
+    internal ImmutableSortedSet<ServiceName> Tied(IEnumerable<ServiceName> services) =>
+        [.. ServiceGraph.Closure(services.Concat(_exclusive).Concat(CloneMembers), NeighborsOf)];
+
+    private IEnumerable<ServiceName> NeighborsOf(ServiceName name) => ServiceGraph.Neighbors(configuration, name).Concat(
+        configuration.FindService(name) is { } service
+            ? service.Preferences.Select(preference => preference.Target).Concat(service.Hosts.SelectMany(host => host.Hosts)) : []);
 }

@@ -143,7 +143,7 @@ public sealed class ReportHistory
             Kind = Problems.Silent,
             Severity = Problems.Down,
             Text = $"Server {server} does not report, so its {Problems.Enumerate(parts is [] ? ["control plane"] : parts)} may be down",
-            Remedy = (hasReported ? "" : "It has never reported, and may run an older release. ")
+            Remedy = (hasReported ? "" : "It has never reported. ")
                 + "Check the machine, and run there: systemctl status quorate-scheduler",
         };
     }

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Quorate.Contracts;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Scheduler.Core.Workflows;
 
@@ -60,6 +60,6 @@ internal static class BanWorkflow
     private static Decision Leave(Draft draft, ServiceEvent.CommandReceived command) => CommandRules.OnCommand(
         draft,
         draft.Situation.Definition is { } definition && Lifecycle.IsMigratory(definition)
-            && Foresight.Plan(draft.Situation, target: null)?.Node is { } target && target != draft.Next.Owner
+            && RelocationPreview.Plan(draft.Situation, target: null)?.Node is { } target && target != draft.Next.Owner
             ? new(CommandKind.Migrate, command.RequestId, target) : new(CommandKind.Relocate, command.RequestId, null));
 }

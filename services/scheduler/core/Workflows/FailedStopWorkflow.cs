@@ -116,7 +116,7 @@ internal static class FailedStopWorkflow
     public static void AskAgainLater(Draft draft, OperationEnded report, string reason)
     {
         int refusals = (draft.Next.Pending?.Refusals ?? 0) + 1;
-        DateTimeOffset deadline = draft.Situation.Now + draft.Situation.Timeouts.After(NodeAction.Stop, refusals);
+        DateTimeOffset deadline = draft.DeadlineOf(NodeAction.Stop, refusals);
         draft.Next = draft.Next with
         {
             Epoch = draft.Next.NextEpoch,
@@ -141,7 +141,7 @@ internal static class FailedStopWorkflow
             return;
         }
 
-        // An older scheduler ordered this probe. Only a stop updates the guard's journal, so the hold stays until that is repeated.
+        // A row of an old release can have such a probe. Only a stop updates the guard's journal, so the hold stays until then.
         if (StopRetry.IsScheduled(draft.Next))
         {
             return;

@@ -3,7 +3,7 @@ using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core.Health;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Scheduler.Core.Workflows;
 
@@ -35,7 +35,7 @@ internal static class FailingCheckWorkflow
             return draft.Done($"{failure}; ignored, because the check has passed since");
         }
 
-        if (Foresight.OtherNode(draft.Situation, failing.Nodes) is { } next)
+        if (RelocationPreview.OtherNode(draft.Situation, failing.Nodes) is { } next)
         {
             NodeFailures.Note(draft);
             return Recover(draft, new(failing.With(next).Nodes), next, failure, $"trying {next}");

@@ -97,7 +97,7 @@ internal static class MigrationWorkflow
 
     public static Decision ApplyStay(Draft draft, ServicePlan plan)
     {
-        if (draft.Next is not { State: ServiceState.Started, Pending: null, Journey.Intent: Intent.Migrate })
+        if (!draft.Next.AwaitsMigration)
         {
             return draft.Done("the plan is outdated: no migration is pending");
         }
@@ -199,14 +199,12 @@ internal static class MigrationWorkflow
     /// <summary>Backs off (rule S13). A failback that is given up waits for the next node that comes up.</summary>
     private static string PostponeMigration(Draft draft, Journey migration, bool isAgentsWord)
     {
-        int refusals = draft.Next.StartFailures + 1;
-        bool isGivenUp = isAgentsWord || refusals >= ReceiveAttemptsMax;
-        draft.Next = draft.Next with
+        draft.BackOff();
+        if ((isAgentsWord || draft.Next.StartFailures >= ReceiveAttemptsMax) && migration.Target is { } refused)
         {
-            StartFailures = refusals,
-            RetryAt = draft.Situation.Now + draft.Situation.Timeouts.BackOff(refusals),
-            Newcomers = isGivenUp && migration.Target is { } refused ? draft.Next.Newcomers.Remove(refused) : draft.Next.Newcomers,
-        };
+            draft.Next = draft.Next with { Newcomers = draft.Next.Newcomers.Remove(refused) };
+        }
+
         return migration.MustLeave ? "; the migration will be retried" : "";
     }
 

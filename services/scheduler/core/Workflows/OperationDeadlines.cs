@@ -37,9 +37,8 @@ internal static class OperationDeadlines
         }
 
         int attempt = pending.Attempt + 1;
-        DateTimeOffset deadline = draft.Situation.Now + draft.Situation.Timeouts.After(pending.Action, attempt);
         // If the node may no longer be fenced, the repeated stop fails again and leads to a hold.
-        draft.Next = draft.Next with { Pending = pending with { Attempt = attempt, Deadline = deadline, AwaitsFencing = false } };
+        draft.SetAttempt(pending with { AwaitsFencing = false }, attempt);
         if (attempt >= AttemptAnswered && draft.Situation.Membership.Of(pending.Node, pending.Incarnation) == OwnerStanding.Lost)
         {
             NodeLossWorkflow.AnswerBeforeFencing(draft, pending.Node);
@@ -90,8 +89,7 @@ internal static class OperationDeadlines
     {
         PendingOperation pending = draft.Next.Pending!; // checked by IsMissed
         int attempt = pending.Attempt + 1;
-        DateTimeOffset deadline = draft.Situation.Now + draft.Situation.Timeouts.After(pending.Action, attempt);
-        draft.Next = draft.Next with { Pending = pending with { Attempt = attempt, Deadline = deadline } };
+        draft.SetAttempt(pending, attempt);
         string reason = $"{node} is not running the operation; retrying (attempt {attempt})";
         draft.Send(reason);
         return draft.Done(reason);

@@ -152,13 +152,10 @@ internal static class ReconfigurationWorkflow
     /// <summary>The node changed nothing. A sweep finds the same difference, with a back-off (rule S13).</summary>
     private static void PutOff(Draft draft, OperationEnded report)
     {
-        int refusals = draft.Next.StartFailures + 1;
         string? runsBy = draft.Next.Pending is { Action: NodeAction.Condstart, RanBy: { } before } ? before : draft.Next.RunsBy;
-        draft.Next = draft.Next with
-        {
-            Pending = null, Journey = null, RunsBy = runsBy, RefusedFor = draft.Next.Pending?.ConfigurationDigest, StartFailures = refusals,
-            RetryAt = draft.Situation.Now + draft.Situation.Timeouts.BackOff(refusals),
-        };
+        string? refused = draft.Next.Pending?.ConfigurationDigest;
+        draft.Next = draft.Next with { Pending = null, Journey = null, RunsBy = runsBy, RefusedFor = refused };
+        draft.BackOff();
         draft.Become(ServiceState.Started,
             $"runs on {report.Node} with an older configuration; the node refused the change{Because(report.Detail)}; retrying later");
     }

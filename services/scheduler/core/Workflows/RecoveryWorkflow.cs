@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core.Health;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 using static Quorate.Scheduler.Core.Workflows.ReasonText;
 
 namespace Quorate.Scheduler.Core.Workflows;
@@ -42,7 +43,7 @@ internal static class RecoveryWorkflow
 
         bool isAtLimit = DefaultRestartLimit.IsReached(draft.Situation);
         bool prefersAnotherNode = report.NeedsAnotherNode
-            ? Placement.Foresight.OtherNode(draft.Situation) is not null
+            ? RelocationPreview.OtherNode(draft.Situation) is not null
             : isAtLimit && DefaultRestartLimit.HasRefuge(draft.Situation);
         Recover(draft, failure, prefersAnotherNode, isAtLimit);
         return draft.Done(draft.Next.Reason);
@@ -70,7 +71,7 @@ internal static class RecoveryWorkflow
 
             // Otherwise it could alternate between the two nodes that it prefers, and never reach one on which it works.
             NodeName[] failed = [.. (draft.Next.FailedOn ?? []).Select(known => known.Node)];
-            journey = Elsewhere(owner) with { Target = failed is [] ? null : Placement.Foresight.OtherNode(draft.Situation, [.. failed]) };
+            journey = Elsewhere(owner) with { Target = failed is [] ? null : RelocationPreview.OtherNode(draft.Situation, [.. failed]) };
             reason = isAtDefaultLimit ? $"it keeps failing on {owner}; attempting to relocate" : "attempting to relocate";
         }
 

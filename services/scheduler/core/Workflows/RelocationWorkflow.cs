@@ -1,6 +1,8 @@
 using Quorate.Contracts;
 using Quorate.Model;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
+using Quorate.Scheduler.Core.Placement.Rules;
 using static Quorate.Scheduler.Core.Workflows.ReasonText;
 
 namespace Quorate.Scheduler.Core.Workflows;
@@ -53,7 +55,7 @@ internal static class RelocationWorkflow
         }
 
         if (draft.Situation is not { Others.IsEmpty: true, OtherLoad: null }
-            && Foresight.RefusalOfRelocation(draft.Situation, command.Node) is var (refused, why))
+            && RelocationPreview.Refusal(draft.Situation, command.Node) is var (refused, why))
         {
             return CommandRules.Refuse(draft, command, refused, why);
         }

@@ -41,12 +41,9 @@ internal static class ResourceRestartWorkflow
 
     public static void OnRestarted(Draft draft, OperationEnded report, string resource)
     {
-        (ResultCode result, string reason) = report switch
-        {
-            { Outcome: not OperationOutcome.Succeeded } => (ResultCode.Fail, $"could not restart {resource}{Because(report.Detail)}"),
-            { Resource: null } => (ResultCode.Invalid, $"{resource} was not restarted; upgrade {report.Node} first"),
-            _ => (ResultCode.Success, $"{report.Detail} on {report.Node}"),
-        };
+        (ResultCode result, string reason) = report.Outcome == OperationOutcome.Succeeded
+            ? (ResultCode.Success, $"{report.Detail} on {report.Node}")
+            : (ResultCode.Fail, $"could not restart {resource}{Because(report.Detail)}");
         draft.Next = draft.Next with { Pending = null };
         draft.Become(ServiceState.Started, reason);
         draft.EndJourney(result, reason);

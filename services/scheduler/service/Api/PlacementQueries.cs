@@ -21,7 +21,7 @@ internal sealed class PlacementQueries(
         async (work, token) =>
         {
             ClusterConfiguration current = configuration.Current;
-            IReadOnlyList<StoredService> services = await ServiceStore.ReadAllAsync(work.Connection, work.Transaction, static _ => { }, token);
+            IReadOnlyList<StoredService> services = await ServiceStore.ReadAllAsync(work, static _ => { }, token);
             if (services.FirstOrDefault(service => service.Record.Name == view.Name) is not { } asked)
             {
                 return null;
@@ -45,7 +45,7 @@ internal sealed class PlacementQueries(
     private static PlacementView View(ServiceView view, StoredService asked, PlacementSituation situation)
     {
         ServiceName name = asked.Record.Name;
-        PlacementPlan together = SturdyPlanner.Plan(situation, new PlacementEvent.ServicesNeedPlacement([name]));
+        PlacementPlan together = FaultIsolatingPlanner.Plan(situation, new PlacementEvent.ServicesNeedPlacement([name]));
         ServicePlan? plan = together.Services.FirstOrDefault(plan => plan.Service == name);
         return new PlacementView
         {

@@ -4,7 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
 using Quorate.Scheduler.Core;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Evaluation;
@@ -32,9 +32,8 @@ internal sealed record SimulatedSituation(EvaluationInput Live, EvaluationInput 
     {
         bool isConfigurationNew = configuration.Digest != live.Configuration.Digest;
         MemberNode[] nodes = [.. live.Newest.Nodes.Select(node => down.Contains(node.Name) && node.Incarnation is not null ? Gone(node, now) : node)];
-        bool usesTieBreaker = VoteCount.UsesTieBreaker(live.Configuration, live.Newest);
         bool isRecounted = isConfigurationNew || configuration.Quorum.TieBreaker is not null;
-        VoteCount count = VoteCount.Of(configuration, nodes, usesTieBreaker);
+        VoteCount count = VoteCount.Of(configuration, nodes);
         int votes = isRecounted
             ? count.Votes
             : live.Newest.Votes - live.Newest.Nodes.Where(node => IsOnline(node) && down.Contains(node.Name)).Sum(node => node.Votes);

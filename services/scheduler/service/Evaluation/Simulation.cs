@@ -8,6 +8,7 @@ using Quorate.Model.Resources;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Store;

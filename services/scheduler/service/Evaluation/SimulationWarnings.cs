@@ -3,7 +3,7 @@ using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
-using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Store;
 

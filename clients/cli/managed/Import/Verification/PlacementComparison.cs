@@ -6,6 +6,7 @@ using Quorate.Contracts.V1;
 using Quorate.Model.Clones;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Cli.Import.Verification;
 
@@ -73,7 +74,7 @@ internal sealed class PlacementComparison
     private async Task<ImmutableDictionary<ServiceName, NodeName>> CompareAsync(
         string title, string? down, ImmutableDictionary<ServiceName, NodeName> owners, List<string> lines, CancellationToken cancellation)
     {
-        ImmutableDictionary<ServiceName, NodeName> planned = WhatIf.Plan(
+        ImmutableDictionary<ServiceName, NodeName> planned = OfflinePlanner.Plan(
                 _configuration, down is null ? [] : [new(down)], owners,
                 _attributes.Select(given => new NodeAttributeValue { Node = new(given.Node.Name), Name = given.Name, Value = given.Value }))
             .Services.Where(plan => plan is { Node: { } node, Action: not PlacementAction.Stop } && node.Value != down)

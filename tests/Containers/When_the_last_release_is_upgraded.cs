@@ -21,7 +21,6 @@ public sealed class When_the_last_release_is_upgraded
 
         await cluster.UseReleaseAsync(null);
         await cluster.PasteAsync("docs/upgrading.md", "echo QUORATE_VERSION");
-        await cluster.PasteAsync("docs/upgrading.md", "docker compose up --detach --no-deps rabbitmq postgres");
         await cluster.BeWholeAsync();
 
         Assert.DoesNotContain("0.5.0", await QuorateAsync("--version"), StringComparison.Ordinal);

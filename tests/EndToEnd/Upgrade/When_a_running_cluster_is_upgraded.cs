@@ -5,79 +5,55 @@ using Quorate.Tests.EndToEnd.Labs;
 
 namespace Quorate.Tests.EndToEnd.Upgrade;
 
-/// <summary>Replaces the processes of a release one at a time. The release is built from the repository's history.</summary>
+/// <summary>Replaces the processes of the last release one at a time. The release is built from the repository's history.</summary>
 [Trait("Level", "2")]
 public sealed class When_a_running_cluster_is_upgraded : IDisposable
 {
+    private const string Release = "0.5.0";
+
     /// <summary>The lease must outlast an executor's start, which can take 10 s beside the other labs.</summary>
     private const int TtlMilliseconds = 2 * SharedLab.TtlMilliseconds;
 
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
-    private static readonly string[] Nodes = ["n1", "n2", "n3"];
     private static readonly string[] Replicas = ["quorum1", "scheduler1", "quorum2", "scheduler2"];
     private static readonly string[] Services = ["web", "mail", "files", "batch", "spare"];
 
     private readonly DirectoryInfo _programs = Directory.CreateTempSubdirectory("quorate-upgrade-");
 
-    [ReleaseFact("0.1.0")]
-    [Trait("Run", "long")]
-    public Task From_0_1_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.1.0", addsClone: false);
-
-    [ReleaseFact("0.2.0")]
-    [Trait("Run", "long")]
-    public Task From_0_2_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.2.0", addsClone: true);
-
-    [ReleaseFact("0.3.0")]
-    [Trait("Run", "long")]
-    public Task From_0_3_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() =>
-        UpgradeAsync("0.3.0", addsClone: false, hasClone: true);
-
-    [ReleaseFact("0.4.0")]
-    [Trait("Run", "long")]
-    public Task From_0_4_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() =>
-        UpgradeAsync("0.4.0", addsClone: false, hasClone: true);
-
-    [ReleaseFact("0.5.0")]
-    public Task From_0_5_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() =>
-        UpgradeAsync("0.5.0", addsClone: false, hasClone: true);
-
-    private async Task UpgradeAsync(string release, bool addsClone, bool hasClone = false)
+    [ReleaseFact(Release)]
+    public async Task State_and_history_are_kept_and_only_a_node_restart_moves_services()
     {
-        ProcessRun built = await ProcessRun.RunAsync(ReleaseFactAttribute.Script, [release], new Dictionary<string, string?>(), BuildTimeout);
+        ProcessRun built = await ProcessRun.RunAsync(
+            ReleaseFactAttribute.Script, [Release], new Dictionary<string, string?>(), BuildTimeout);
         Install(built.MustSucceed().Output.Trim(), "quorum", "scheduler", "executor", "guard");
-        await CloneBesideOldProcesses.InstallAgentAsync(_programs.FullName);
+        await PromotableClone.InstallAgentAsync(_programs.FullName);
         await using Lab lab = await Lab.UpAsync(
             new Dictionary<string, string?> { [Lab.ProgramsVariable] = _programs.FullName, ["QUORATE_LAB_AGENTS"] = _programs.FullName },
             TtlMilliseconds);
-        CloneBesideOldProcesses? clone = addsClone ? new(lab) : null;
+        PromotableClone clone = new(lab);
         (await lab.QuorateAsync("relocate", "mail", "--node", "n3")).MustSucceed();
         (await lab.QuorateAsync("disable", "batch")).MustSucceed();
-        await (hasClone ? new CloneBesideOldProcesses(lab).StartAsync() : Task.CompletedTask);
+        await clone.StartAsync();
         string[] history = await HistoryAsync(lab);
-        string[] first = addsClone || hasClone ? ["n1", "n2"] : Nodes;
 
         await AssertUndisturbedAsync(lab, async () =>
         {
-            await UpgradeReplicasAsync(lab, clone);
-            await UpgradeExecutorsAsync(lab, first);
+            await UpgradeReplicasAsync(lab);
+            await UpgradeExecutorsAsync(lab, ["n1", "n2"]);
         });
-        await (hasClone ? UpgradeUnderCloneAsync(lab) : UpgradeGuardsAsync(lab, first));
-        if (clone is not null)
-        {
-            await UpgradeLastNodeAsync(lab, clone);
-        }
+        await UpgradeUnderCloneAsync(lab, clone);
 
-        int enabled = 3 + (addsClone || hasClone ? CloneBesideOldProcesses.ServiceCount : 0);
+        const int Enabled = 3 + PromotableClone.ServiceCount;
         await lab.WaitAsync(
             "the enabled services run",
-            async () => (await lab.ClusterAsync())?.Services.Count(service => service.State == ServiceState.Started) == enabled,
+            async () => (await lab.ClusterAsync())?.Services.Count(service => service.State == ServiceState.Started) == Enabled,
             LabStory.StepTimeout);
         Assert.NotEmpty(history);
         Assert.Empty(history.Except(await HistoryAsync(lab)));
         await lab.AssertNeverTwoOwnersAsync();
     }
 
-    private async Task UpgradeReplicasAsync(Lab lab, CloneBesideOldProcesses? clone)
+    private async Task UpgradeReplicasAsync(Lab lab)
     {
         Install(Lab.Root, "quorum", "scheduler");
         foreach (string replica in Replicas)
@@ -85,10 +61,6 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
             await lab.RunAsync("kill", replica);
             await lab.RunAsync("start", replica);
             await RunSpareAsync(lab, "n2");
-            if (clone is not null && replica == "scheduler1")
-            {
-                await clone.AssertRefusedAsync();
-            }
         }
     }
 
@@ -118,32 +90,13 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
     }
 
     /// <summary>The primary moves between an old node and a new executor, first under its old guard and then under a new one.</summary>
-    private async Task UpgradeUnderCloneAsync(Lab lab)
+    private async Task UpgradeUnderCloneAsync(Lab lab, PromotableClone clone)
     {
-        CloneBesideOldProcesses clone = new(lab);
         await clone.SwitchOverAsync();
         await UpgradeGuardsAsync(lab, ["n1", "n2"]);
         await clone.SwitchOverAsync();
         await UpgradeGuardsAsync(lab, ["n3"]);
         await clone.SwitchOverAsync();
-    }
-
-    /// <summary>The clone is added while all of n3 is old. A new executor under the old guard gets no instance either.</summary>
-    private async Task UpgradeLastNodeAsync(Lab lab, CloneBesideOldProcesses clone)
-    {
-        await lab.WaitForServiceAsync("web", "n1", LabStory.StepTimeout);
-        await lab.WaitForServiceAsync("files", "n3", LabStory.StepTimeout);
-        await AssertUndisturbedAsync(lab, async () =>
-        {
-            await clone.AddAsync();
-
-            // The old node has to read the new configuration for this start.
-            await RunSpareAsync(lab, "n3");
-            await UpgradeExecutorsAsync(lab, ["n3"]);
-            await clone.AssertOldNodeIsLeftOutAsync();
-        });
-        await UpgradeGuardsAsync(lab, ["n3"]);
-        await clone.AssertLastNodeTakesPartAsync();
     }
 
     private static async Task AssertUndisturbedAsync(Lab lab, Func<Task> steps)

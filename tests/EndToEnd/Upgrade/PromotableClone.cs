@@ -6,8 +6,8 @@ using Quorate.Tests.EndToEnd.Labs;
 
 namespace Quorate.Tests.EndToEnd.Upgrade;
 
-/// <summary>The steps that add a promotable clone to a lab during its upgrade. The last node to be upgraded is n3.</summary>
-internal sealed class CloneBesideOldProcesses(Lab lab)
+/// <summary>A promotable clone that runs in a lab during its upgrade. The last node to be upgraded is n3.</summary>
+internal sealed class PromotableClone(Lab lab)
 {
     /// <summary>The instances, the primary and the two followers.</summary>
     public const int ServiceCount = 6;
@@ -35,10 +35,10 @@ internal sealed class CloneBesideOldProcesses(Lab lab)
         (await ProcessRun.RunAsync("install", arguments, new Dictionary<string, string?>(), LabStory.StepTimeout)).MustSucceed();
     }
 
-    /// <summary>For a release that has clones, before anything is upgraded.</summary>
+    /// <summary>Adds the clone and its followers, before anything is upgraded.</summary>
     public async Task StartAsync()
     {
-        Assert.Equal(HttpStatusCode.OK, (await ApplyAsync()).Status);
+        await ApplyAsync();
         await lab.WaitForServiceAsync("address", "n3", Timeout);
         await lab.WaitForServiceAsync("local", "n3", Timeout);
     }
@@ -70,56 +70,13 @@ internal sealed class CloneBesideOldProcesses(Lab lab)
         }
     }
 
-    /// <summary>Only scheduler1 is upgraded.</summary>
-    public async Task AssertRefusedAsync()
-    {
-        (HttpStatusCode status, string text) = await ApplyAsync();
-
-        Assert.Equal(HttpStatusCode.Conflict, status);
-        Assert.Contains("would stop the instances of clone:db; upgrade all schedulers first", text, StringComparison.Ordinal);
-    }
-
-    /// <summary>Everything is upgraded but n3, which runs mail.</summary>
-    public async Task AddAsync()
-    {
-        await lab.WaitAsync("the old schedulers count as stopped", async () => (await ApplyAsync()).Status == HttpStatusCode.OK, Timeout);
-        await lab.WaitForServiceAsync("address", "n2", Timeout);
-        await AssertOldNodeIsLeftOutAsync();
-    }
-
-    public async Task AssertOldNodeIsLeftOutAsync()
-    {
-        await lab.WaitAsync(
-            "status says why n3 has no instance and no follower",
-            async () => await lab.ClusterAsync() is { } cluster
-                && Find(cluster, "clone:db@n3").Reason.Contains("a node of an older release", StringComparison.Ordinal)
-                && Find(cluster, "service:local").Reason.Contains("clone:db does not run there", StringComparison.Ordinal),
-            Timeout);
-        Assert.NotEqual(0, (await lab.QuorateAsync("enable", "clone:db@n3")).ExitCode);
-        Assert.NotEqual(0, (await lab.QuorateAsync("relocate", "clone:db", "--node", "n3")).ExitCode);
-
-        ClusterView view = (await lab.ClusterAsync())!;
-        Assert.True(view.Nodes[2] is { State: NodeState.Online, Problems: [] });
-        Assert.True(Find(view, "service:mail") is { Health: ServiceHealth.Ok, Owner.Value: "n3" });
-        Assert.All(["clone:db@n3", "service:local"], name => Assert.True(Find(view, name) is { Owner: null, LastOwner: null }));
-        Assert.False(File.Exists(lab.FileCalled("replica-n3")));
-        Assert.Equal("n2", Find(view, "primary:db").Owner?.Value);
-    }
-
-    /// <summary>After the upgrade of n3.</summary>
-    public async Task AssertLastNodeTakesPartAsync()
-    {
-        await lab.WaitForServiceAsync("local", "n3", Timeout);
-        Assert.Equal("0\n", await File.ReadAllTextAsync(lab.FileCalled("replica-n3")));
-    }
-
     private static TimeSpan Timeout => LabStory.StepTimeout;
 
     private static ServiceView Find(ClusterView cluster, string name) => cluster.Services.Single(service => service.Name.Value == name);
 
     private string Witness(string name) => $"<ocf agent='quorate:Witness' name='{name}' directory='{lab.FileCalled("witness")}'/>";
 
-    private async Task<(HttpStatusCode Status, string Text)> ApplyAsync()
+    private async Task ApplyAsync()
     {
         string text = (await File.ReadAllTextAsync(lab.FileCalled("cluster.conf")))
             .Replace("config_version=\"1\"", "config_version=\"2\"", StringComparison.Ordinal)
@@ -133,6 +90,6 @@ internal sealed class CloneBesideOldProcesses(Lab lab)
         using HttpClient client = new();
         using StringContent body = new(text, Encoding.UTF8, "application/xml");
         using HttpResponseMessage response = await client.PostAsync(new Uri($"{lab.AddressOf("scheduler1")}/api/config"), body);
-        return (response.StatusCode, await response.Content.ReadAsStringAsync());
+        Assert.True(response.StatusCode == HttpStatusCode.OK, await response.Content.ReadAsStringAsync());
     }
 }

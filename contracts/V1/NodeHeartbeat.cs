@@ -1,11 +1,15 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.V1;
 
 /// <summary>
 /// "I am here", sent by an executor every ttl/5 over the bus and over HTTP straight to each quorum replica; the same sequence may
 /// arrive on both paths. Answered by <see cref="HeartbeatAnswer"/>. Safe to receive twice, late or never (rule S3).
 /// </summary>
-public sealed record NodeHeartbeat
+public sealed record NodeHeartbeat : IJsonOnDeserialized
 {
+    private readonly bool? _startsOnExtension;
+
     public required NodeName Node { get; init; }
 
     public required Incarnation Incarnation { get; init; }
@@ -40,10 +44,7 @@ public sealed record NodeHeartbeat
     /// <summary>True once this incarnation was given a lease. An arbiter that does not know it has forgotten that (S14).</summary>
     public bool HasHeldLease { get; init; }
 
-    /// <summary>
-    /// True once the node was told to stop: what it runs moves to other nodes, one service after the other, before it leaves. False from an executor that
-    /// knows only <see cref="Leaving"/>.
-    /// </summary>
+    /// <summary>True once the node was told to stop: its services move to other nodes, one at a time, before it leaves.</summary>
     public bool HandingOver { get; init; }
 
     /// <summary>True on the last heartbeat of an incarnation that stopped everything it ran and proved it.</summary>
@@ -55,15 +56,20 @@ public sealed record NodeHeartbeat
     /// <summary>True from joining until the node has run the <c>quorumd</c> heuristics, or has learned that there are none.</summary>
     public bool HeuristicsPending { get; init; }
 
-    /// <summary>True if the executor responds to <see cref="InspectNode.Search"/>. False from an older one.</summary>
+    /// <summary>True if the executor responds to <see cref="InspectNode.Search"/>. Always true.</summary>
     public bool CanSearch { get; init; }
 
     /// <summary>True from a join with <c>--adopt</c> until the node runs nothing outside cluster control.</summary>
     public bool IsAdopting { get; init; }
 
-    /// <summary>Identifies the machine's boot, in 1 to 64 letters, digits, '-', '_' and '.'; null from an older release.</summary>
+    /// <summary>Identifies the machine's boot, in 1 to 64 letters, digits, '-', '_' and '.'; null if <c>/proc</c> hides it.</summary>
     public string? Boot { get; init; }
 
-    /// <summary>True if the node starts services without waiting for a renewal (S15). False from an older release.</summary>
-    public bool StartsOnExtension { get; init; }
+    /// <summary>True if the node starts services without waiting for a renewal (S15).</summary>
+    public bool StartsOnExtension { get => _startsOnExtension ?? false; init => _startsOnExtension = value; }
+
+    /// <summary>True if read from JSON that has neither of the two fields of 0.5.0. Later releases always write the flag.</summary>
+    internal bool IsFromUnsupportedRelease { get; private set; }
+
+    void IJsonOnDeserialized.OnDeserialized() => IsFromUnsupportedRelease = _startsOnExtension is null && Boot is null;
 }

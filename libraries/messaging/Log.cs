@@ -34,6 +34,9 @@ internal static partial class Log
     [LoggerMessage(EventId = 1505, Level = LogLevel.Warning, Message = "The database is unavailable: {Reason}. Retrying for {Seconds} s")]
     public static partial void DatabaseNotReady(this ILogger logger, string reason, double seconds);
 
+    [LoggerMessage(EventId = 1547, Level = LogLevel.Error, Message = "This process waits, and leaves the database unchanged. {Reason}")]
+    public static partial void MigrationPostponed(this ILogger logger, string reason);
+
     [LoggerMessage(EventId = 1506, Level = LogLevel.Information, Message = "The bus is up, {Endpoints} endpoints are connected")]
     public static partial void BusIsUp(this ILogger logger, int endpoints);
 

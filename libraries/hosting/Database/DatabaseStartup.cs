@@ -21,6 +21,7 @@ internal sealed class DatabaseStartup(
         {
             try
             {
+                await WaitForUnsupportedProcessesAsync(begun, cancellationToken);
                 foreach (MigrationSet set in sets.Where(set => !set.IsPostgreSqlOnly || database.Dialect.IsPostgreSql))
                 {
                     await database.MigrateAsync(set.Owner, set.Statements, cancellationToken);
@@ -46,4 +47,23 @@ internal sealed class DatabaseStartup(
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Waits, because a process that has just been stopped still counts as running.</summary>
+    private async Task WaitForUnsupportedProcessesAsync(long begun, CancellationToken cancellationToken)
+    {
+        bool isReplica = sets.Any(set => set.Owner == "quorum");
+        OutageLog refusal = new(logger, "Startup", time);
+        while (database.Dialect.IsPostgreSql
+            && await UnsupportedProcesses.FindAsync(database, isReplica, time, cancellationToken) is { } running)
+        {
+            string reason = $"Quorate 0.4.0 or older is still running ({running}): install 0.5.0 first, and restart every process with it";
+            if (time.GetElapsedTime(begun) >= LongestWait)
+            {
+                throw new NotSupportedException(reason);
+            }
+            refusal.Failed(reason).MigrationPostponed(reason);
+            await Task.Delay(RetryInterval, time, cancellationToken);
+        }
+        refusal.Succeeded();
+    }
 }

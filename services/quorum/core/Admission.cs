@@ -73,6 +73,9 @@ public static class Admission
                 or { RideThroughMilliseconds: not null, OnLeaseLoss: not OnLeaseLoss.Keep } =>
                 $"a ride-through is 1 to {RideThroughMillisecondsMax} ms, and needs the mode keep",
             _ when provenEnded.Contains(heartbeat.Incarnation) => "the heartbeat lists its own incarnation as ended",
+            // Its last heartbeat is accepted, so that a node that is stopped for the upgrade is not fenced.
+            { IsFromUnsupportedRelease: true, Leaving: false } =>
+                "the node runs Quorate 0.4.0 or older, which cannot run beside this release: install 0.5.0 first",
             _ => null,
         };
     }

@@ -1900,7 +1900,7 @@ components:
           type:
           - boolean
           - "null"
-          description: "True to ignore the file's config_version: changed content gets the next version, and unchanged content gets none. Schedulers before 0.3.0 ignore this field and those after it."
+          description: "True to ignore the file's config_version: changed content gets the next version, and unchanged content gets none."
         ifVersion:
           type:
           - integer
@@ -2727,12 +2727,12 @@ components:
                 - stale
                 - fresh
                 - 
-                description: Whether a quorum replica confirms this state; null from an older scheduler.
+                description: Whether a quorum replica confirms this state.
               boot:
                 type:
                 - string
                 - "null"
-                description: Identifies the boot of the machine in which this incarnation runs; null from an older release.
+                description: Identifies the boot of the machine in which this incarnation runs; null if the node reports none.
               ridesThroughUntil:
                 type:
                 - string
@@ -2831,7 +2831,7 @@ components:
                 - stale
                 - fresh
                 - 
-                description: Whether a quorum replica confirms this state; null from an older scheduler.
+                description: Whether a quorum replica confirms this state.
               health:
                 enum:
                 - unknown
@@ -2840,12 +2840,12 @@ components:
                 - down
                 - off
                 - 
-                description: Whether the service runs, which State alone does not say; null from an older scheduler.
+                description: Whether the service runs, which State alone does not say.
               healthReason:
                 type:
                 - string
                 - "null"
-                description: The reason for Health; null from an older scheduler.
+                description: The reason for Health.
               cloneName:
                 type:
                 - string
@@ -2860,7 +2860,7 @@ components:
                 type:
                 - string
                 - "null"
-                description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+                description: A CheckResult; null if it is stopped as planned.
               isDisplaced:
                 type: boolean
                 description: True from a planned stop during the drain of a node until the service passes its checks again.
@@ -2913,7 +2913,7 @@ components:
           - stale
           - fresh
           - 
-          description: Whether a quorum replica confirms this state; null from an older scheduler.
+          description: Whether a quorum replica confirms this state.
         confirmedAt:
           type:
           - string
@@ -3119,7 +3119,7 @@ components:
                 type:
                 - string
                 - "null"
-                description: A stable identifier of the condition, such as service-down; null from an older scheduler.
+                description: A stable identifier of the condition, such as service-down.
               subject:
                 type:
                 - string
@@ -3180,7 +3180,7 @@ components:
                 type:
                 - string
                 - "null"
-                description: A stable identifier of the condition, such as service-down; null from an older scheduler.
+                description: A stable identifier of the condition, such as service-down.
               subject:
                 type:
                 - string
@@ -3282,7 +3282,7 @@ components:
               - stale
               - fresh
               - 
-              description: Whether a quorum replica confirms this state; null from an older scheduler.
+              description: Whether a quorum replica confirms this state.
             health:
               enum:
               - unknown
@@ -3291,12 +3291,12 @@ components:
               - down
               - off
               - 
-              description: Whether the service runs, which State alone does not say; null from an older scheduler.
+              description: Whether the service runs, which State alone does not say.
             healthReason:
               type:
               - string
               - "null"
-              description: The reason for Health; null from an older scheduler.
+              description: The reason for Health.
             cloneName:
               type:
               - string
@@ -3311,7 +3311,7 @@ components:
               type:
               - string
               - "null"
-              description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+              description: A CheckResult; null if it is stopped as planned.
             isDisplaced:
               type: boolean
               description: True from a planned stop during the drain of a node until the service passes its checks again.
@@ -3559,7 +3559,7 @@ components:
           - related
           - next
           - remedies
-          description: The root cause and the next step; null from an older scheduler.
+          description: The root cause and the next step.
         member:
           type:
           - object
@@ -3608,7 +3608,7 @@ components:
               - stale
               - fresh
               - 
-              description: Whether a quorum replica confirms this state; null from an older scheduler.
+              description: Whether a quorum replica confirms this state.
             health:
               enum:
               - unknown
@@ -3617,12 +3617,12 @@ components:
               - down
               - off
               - 
-              description: Whether the service runs, which State alone does not say; null from an older scheduler.
+              description: Whether the service runs, which State alone does not say.
             healthReason:
               type:
               - string
               - "null"
-              description: The reason for Health; null from an older scheduler.
+              description: The reason for Health.
             cloneName:
               type:
               - string
@@ -3637,7 +3637,7 @@ components:
               type:
               - string
               - "null"
-              description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+              description: A CheckResult; null if it is stopped as planned.
             isDisplaced:
               type: boolean
               description: True from a planned stop during the drain of a node until the service passes its checks again.
@@ -3867,7 +3867,7 @@ components:
               - stale
               - fresh
               - 
-              description: Whether a quorum replica confirms this state; null from an older scheduler.
+              description: Whether a quorum replica confirms this state.
             health:
               enum:
               - unknown
@@ -3876,12 +3876,12 @@ components:
               - down
               - off
               - 
-              description: Whether the service runs, which State alone does not say; null from an older scheduler.
+              description: Whether the service runs, which State alone does not say.
             healthReason:
               type:
               - string
               - "null"
-              description: The reason for Health; null from an older scheduler.
+              description: The reason for Health.
             cloneName:
               type:
               - string
@@ -3896,7 +3896,7 @@ components:
               type:
               - string
               - "null"
-              description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+              description: A CheckResult; null if it is stopped as planned.
             isDisplaced:
               type: boolean
               description: True from a planned stop during the drain of a node until the service passes its checks again.
@@ -4070,7 +4070,7 @@ components:
                 - stale
                 - fresh
                 - 
-                description: Whether a quorum replica confirms this state; null from an older scheduler.
+                description: Whether a quorum replica confirms this state.
               health:
                 enum:
                 - unknown
@@ -4079,12 +4079,12 @@ components:
                 - down
                 - off
                 - 
-                description: Whether the service runs, which State alone does not say; null from an older scheduler.
+                description: Whether the service runs, which State alone does not say.
               healthReason:
                 type:
                 - string
                 - "null"
-                description: The reason for Health; null from an older scheduler.
+                description: The reason for Health.
               cloneName:
                 type:
                 - string
@@ -4099,7 +4099,7 @@ components:
                 type:
                 - string
                 - "null"
-                description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+                description: A CheckResult; null if it is stopped as planned.
               isDisplaced:
                 type: boolean
                 description: True from a planned stop during the drain of a node until the service passes its checks again.
@@ -4171,7 +4171,7 @@ components:
           - stale
           - fresh
           - 
-          description: Whether a quorum replica confirms this state; null from an older scheduler.
+          description: Whether a quorum replica confirms this state.
         health:
           enum:
           - unknown
@@ -4180,12 +4180,12 @@ components:
           - down
           - off
           - 
-          description: Whether the service runs, which State alone does not say; null from an older scheduler.
+          description: Whether the service runs, which State alone does not say.
         healthReason:
           type:
           - string
           - "null"
-          description: The reason for Health; null from an older scheduler.
+          description: The reason for Health.
         cloneName:
           type:
           - string
@@ -4200,7 +4200,7 @@ components:
           type:
           - string
           - "null"
-          description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+          description: A CheckResult; null if it is stopped as planned.
         isDisplaced:
           type: boolean
           description: True from a planned stop during the drain of a node until the service passes its checks again.
@@ -4296,13 +4296,13 @@ components:
           description: True while the cluster is locked, so that no service starts.
         configurationVersion:
           type: integer
-          description: The configuration version used to count votes; 0 from an older replica. Schedulers resend a newer configuration until the quorum service reports it here.
+          description: The configuration version used to count votes. Schedulers resend a newer configuration until the quorum service reports it here.
         configurationDigest:
           type: string
           description: The digest of that configuration; empty if not reported.
         databaseCreatedAt:
           type: integer
-          description: When the database was initialized, in Unix milliseconds; 0 from an older replica. Schedulers ignore memberships from another database, which an earlier cluster may have left on the broker.
+          description: When the database was initialized, in Unix milliseconds. Schedulers ignore memberships from another database, which an earlier cluster may have left on the broker.
         trace:
           type:
           - string
@@ -4447,7 +4447,7 @@ components:
                 type:
                 - string
                 - "null"
-                description: Identifies the boot of the machine in which this incarnation runs; null from an older release.
+                description: Identifies the boot of the machine in which this incarnation runs; null if the node reports none.
               ridesThroughUntil:
                 type:
                 - string
@@ -4609,7 +4609,7 @@ components:
           type:
           - integer
           - "null"
-          description: The era of the database that recorded it; null from an older version.
+          description: The era of the database that recorded it.
       required:
       - generation
       description: The cluster lost quorum (#1). Nodes stop their services (#69), and the stored service states do not change. Leases are no longer renewed, so safety does not depend on the delivery of this message.

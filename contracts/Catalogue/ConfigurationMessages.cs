@@ -321,7 +321,7 @@ internal static class ConfigurationMessages
 
         new(CatalogueMessage.ResourceNotChecked, Warning, Configuration,
             "the new resources were not checked on a node", [],
-            "The node did not respond within 5 s, or runs an older release. The edit is not refused for that.",
+            "The node did not respond within 5 s. The edit is not refused for that.",
             "Run `quorate doctor` after the edit."),
 
         new(CatalogueMessage.UnitHasCopies, Warning, Configuration,

@@ -26,7 +26,6 @@ public sealed record ApplyConfiguration : ICommand
 
     /// <summary>
     /// True to ignore the file's <c>config_version</c>: changed content gets the next version, and unchanged content gets none.
-    /// Schedulers before 0.3.0 ignore this field and those after it.
     /// </summary>
     public bool? AutoVersion { get; init; }
 

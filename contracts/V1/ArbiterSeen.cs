@@ -17,7 +17,7 @@ public sealed record ArbiterSeen
 
     public required long Generation { get; init; }
 
-    /// <summary>How far the database itself counts now; null from an older version.</summary>
+    /// <summary>How far the database itself counts now.</summary>
     public ArbiterPoint? Stored { get; init; }
 
     /// <summary>False from the moment the database was seen to have gone back until an operator accepts it.</summary>
@@ -26,13 +26,13 @@ public sealed record ArbiterSeen
     /// <summary>Of the request that this answers by a look that began after it came; empty when nobody asked.</summary>
     public string Look { get; init; } = "";
 
-    /// <summary>The duration of the fastest of the replica's last commits; 0 from an older version.</summary>
+    /// <summary>The duration of the fastest of the replica's last commits.</summary>
     public long CommitMilliseconds { get; init; }
 
     /// <summary>True if even that commit took too long to renew a lease.</summary>
     public bool IsTooSlowForLeases { get; init; }
 
-    /// <summary>The replica's condition; null in the response to a request, and from an older version.</summary>
+    /// <summary>The replica's condition; null in the response to a request.</summary>
     public ReplicaStatus? Status { get; init; }
 
     /// <summary>Set in an additional report after a requested check of the fence devices.</summary>

@@ -23,10 +23,10 @@ public sealed record HeartbeatAnswer
     /// <summary>Why it was refused or only counted as present; empty when granted.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>How far the arbiter had counted, for the node to remember (S14); null from an older version.</summary>
+    /// <summary>How far the arbiter had counted, for the node to remember (S14).</summary>
     public ArbiterPoint? Arbiter { get; init; }
 
-    /// <summary>The digest of the replica's active configuration; null from an older version.</summary>
+    /// <summary>The digest of the replica's active configuration.</summary>
     public string? ConfigurationDigest { get; init; }
 
     /// <summary>True if that configuration gives the node an <c>unfence</c> section.</summary>
@@ -56,7 +56,7 @@ public sealed record HeartbeatAnswer
     /// <summary>Over HTTP, the ID of the responding replica; null when it takes no part in failsafe (S15).</summary>
     public string? FailsafeReplica { get; init; }
 
-    /// <summary>The replica set in the lease row, this heartbeat counted; null without a row, and from an older version.</summary>
+    /// <summary>The replica set in the lease row, this heartbeat counted; null without a row.</summary>
     public IReadOnlyList<string>? StoredFailsafeReplicas { get; init; }
 
     /// <summary>Whether the node may start services on an extended lease (S15); null if this replica cannot tell.</summary>

@@ -56,7 +56,7 @@ public sealed record MemberNode
     /// <summary>An operator started the cluster without this node. Quorum does not need its votes until it has rejoined.</summary>
     public bool IsExcused { get; init; }
 
-    /// <summary>Identifies the boot of the machine in which this incarnation runs; null from an older release.</summary>
+    /// <summary>Identifies the boot of the machine in which this incarnation runs; null if the node reports none.</summary>
     public string? Boot { get; init; }
 
     /// <summary>When a lost node that rides through will have stopped its services. Null if it stops at once, or has no limit.</summary>

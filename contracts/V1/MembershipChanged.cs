@@ -24,7 +24,7 @@ public sealed record MembershipChanged : IEvent
     public bool IsLocked { get; init; }
 
     /// <summary>
-    /// The configuration version used to count votes; 0 from an older replica. Schedulers resend a newer configuration until the quorum
+    /// The configuration version used to count votes. Schedulers resend a newer configuration until the quorum
     /// service reports it here.
     /// </summary>
     public int ConfigurationVersion { get; init; }
@@ -33,7 +33,7 @@ public sealed record MembershipChanged : IEvent
     public string ConfigurationDigest { get; init; } = "";
 
     /// <summary>
-    /// When the database was initialized, in Unix milliseconds; 0 from an older replica. Schedulers ignore memberships from another
+    /// When the database was initialized, in Unix milliseconds. Schedulers ignore memberships from another
     /// database, which an earlier cluster may have left on the broker.
     /// </summary>
     public long DatabaseCreatedAt { get; init; }

@@ -17,7 +17,7 @@ public sealed record NodeInspection
 
     public IReadOnlyList<InstallationProblem>? Problems { get; init; }
 
-    /// <summary>Copies that the cluster has not started. Reported with <see cref="Problems"/>; null from an older release.</summary>
+    /// <summary>Copies that the cluster has not started. Reported with <see cref="Problems"/>.</summary>
     public IReadOnlyList<StrayCopy>? Strays { get; init; }
 
     /// <summary>The number of services for which the search for <see cref="Strays"/> has no definite result.</summary>
@@ -32,19 +32,19 @@ public sealed record NodeInspection
     /// <summary>Why some resources were not checked; null if all were.</summary>
     public string? Incomplete { get; init; }
 
-    /// <summary>What else can start the services on this node. Reported with <see cref="Problems"/>; null from an older release.</summary>
+    /// <summary>What else can start the services on this node. Reported with <see cref="Problems"/>.</summary>
     public IReadOnlyList<ExternalStarter>? Starters { get; init; }
 
     /// <summary>Why <see cref="Starters"/> may be incomplete; null if every resource was checked.</summary>
     public string? StartersIncomplete { get; init; }
 
-    /// <summary>The units that systemd would stop before the node hands over its services; null from an older release.</summary>
+    /// <summary>The units that systemd would stop before the node hands over its services.</summary>
     public IReadOnlyList<ExternalStarter>? ShutdownConflicts { get; init; }
 
-    /// <summary>Of this node and of the witness. Reported with <see cref="Problems"/>; null from an older release.</summary>
+    /// <summary>Of this node and of the witness. Reported with <see cref="Problems"/>; null from 0.5.0.</summary>
     public IReadOnlyList<BlockedConnection>? BlockedConnections { get; init; }
 
-    /// <summary>The node's time of day when it began the checks; null from an older release.</summary>
+    /// <summary>The node's time of day when it began the checks; null from 0.5.0.</summary>
     public DateTimeOffset? Clock { get; init; }
 
     /// <summary>How many resources the node is still checking for the first time. A later inspection has their results.</summary>

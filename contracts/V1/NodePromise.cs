@@ -14,7 +14,7 @@ public sealed record NodePromise
 
     /// <summary>
     /// What the node does then. Anything but stop is said before its guard acts by it, and stop only once its guard does, so that the
-    /// arbiter never counts on more than the guard keeps. Null from an executor that knows only stop.
+    /// arbiter never counts on more than the guard keeps. Null means stop.
     /// </summary>
     public OnLeaseLoss? OnLeaseLoss { get; init; }
 

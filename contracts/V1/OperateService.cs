@@ -39,7 +39,7 @@ public sealed record OperateService
 
     /// <summary>
     /// The membership generation under which it was ordered, or ordered again. A node takes nothing that needs a lease from before the quorum
-    /// formed that granted its lease: a database that went back has forgotten such an order (rule S14). 0 from an older version.
+    /// formed that granted its lease: a database that went back has forgotten such an order (rule S14).
     /// </summary>
     public long Generation { get; init; }
 
@@ -61,10 +61,10 @@ public sealed record OperateService
     /// <summary>True for a probe that only announces a stop, which follows once the service's dependents have stopped.</summary>
     public bool AnnouncesStop { get; init; }
 
-    /// <summary>Set for a member of a clone; null from a scheduler before 0.4.0.</summary>
+    /// <summary>Set for a member of a clone.</summary>
     public CloneTransition? Transition { get; init; }
 
-    /// <summary>On a convalesce: the resource to restart instead. The result names it, unless the node's release lacks this.</summary>
+    /// <summary>On a convalesce: the resource to restart instead. The result names it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Resource { get; init; }
 

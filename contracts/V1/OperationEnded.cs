@@ -44,9 +44,9 @@ public sealed record OperationEnded
     /// <summary>After a successful condstart: the subtrees that the service runs without, as <c>type:name</c>; null for none.</summary>
     public IReadOnlyList<string>? LeftStopped { get; init; }
 
-    /// <summary>A <see cref="Contracts.CheckResult"/>; null unless the service runs on the node, and from an older executor.</summary>
+    /// <summary>A <see cref="Contracts.CheckResult"/>; null unless the service runs on the node.</summary>
     public string? CheckResult { get; init; }
 
-    /// <summary>All facts of the service; null if the node knows none, and from an older executor.</summary>
+    /// <summary>All facts of the service; null if the node knows none, and from 0.5.0.</summary>
     public IReadOnlyList<ResourceFact>? Facts { get; init; }
 }

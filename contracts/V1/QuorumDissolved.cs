@@ -8,6 +8,6 @@ public sealed record QuorumDissolved : IEvent
 {
     public required long Generation { get; init; }
 
-    /// <summary>The era of the database that recorded it; null from an older version.</summary>
+    /// <summary>The era of the database that recorded it.</summary>
     public int? Era { get; init; }
 }

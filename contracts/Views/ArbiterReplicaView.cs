@@ -9,7 +9,7 @@ public sealed record ArbiterReplicaView
 
     public required bool IsTrusted { get; init; }
 
-    /// <summary>The position stored in the database; null from an older replica.</summary>
+    /// <summary>The position stored in the database.</summary>
     public ArbiterPoint? Stored { get; init; }
 
     /// <summary>The highest position that this replica, its peers or any node has observed.</summary>

@@ -33,7 +33,7 @@ public sealed record ClusterView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<WarningView>? Warnings { get; init; }
 
-    /// <summary>Whether a quorum replica confirms this state; null from an older scheduler.</summary>
+    /// <summary>Whether a quorum replica confirms this state.</summary>
     public Freshness? Freshness { get; init; }
 
     /// <summary>When a quorum replica last confirmed the state, by the database server's clock; null if none has.</summary>

@@ -18,7 +18,7 @@ public sealed record FindingView
     /// <summary>Null if no action is needed, or if <see cref="Text"/> includes the remedy.</summary>
     public string? Remedy { get; init; }
 
-    /// <summary>A stable identifier of the condition, such as <c>service-down</c>; null from an older scheduler.</summary>
+    /// <summary>A stable identifier of the condition, such as <c>service-down</c>.</summary>
     public string? Code { get; init; }
 
     /// <summary>The service, node, device or component concerned; null for the whole cluster.</summary>

@@ -30,12 +30,12 @@ public sealed record NodeView
     public OnLeaseLoss OnLeaseLoss { get; init; }
 
     /// <summary>The node's failed health checks.</summary>
-    public IReadOnlyList<NodeProblem> Problems { get; init => field = value ?? []; } = []; // Older schedulers omit it.
+    public IReadOnlyList<NodeProblem> Problems { get; init => field = value ?? []; } = [];
 
-    /// <summary>Whether a quorum replica confirms this state; null from an older scheduler.</summary>
+    /// <summary>Whether a quorum replica confirms this state.</summary>
     public Freshness? Freshness { get; init; }
 
-    /// <summary>Identifies the boot of the machine in which this incarnation runs; null from an older release.</summary>
+    /// <summary>Identifies the boot of the machine in which this incarnation runs; null if the node reports none.</summary>
     public string? Boot { get; init; }
 
     /// <summary>When a lost node that rides through will have stopped its services. Null if it stops at once, or has no limit.</summary>

@@ -25,7 +25,7 @@ public sealed record PlacementView
     /// <summary>The last placement decision; null if the service was never placed.</summary>
     public LastPlacementView? Last { get; init; }
 
-    /// <summary>The root cause and the next step; null from an older scheduler.</summary>
+    /// <summary>The root cause and the next step.</summary>
     public DiagnosisView? Diagnosis { get; init; }
 
     /// <summary>For a whole clone: the member that decides its health. The plan and the diagnosis are that member's.</summary>

@@ -13,6 +13,6 @@ public sealed record ResourceOperationView
 
     public required string Reason { get; init; }
 
-    /// <summary>The node that would perform it; null from an older scheduler.</summary>
+    /// <summary>The node that would perform it.</summary>
     public NodeName? Node { get; init; }
 }

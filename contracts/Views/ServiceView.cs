@@ -22,13 +22,13 @@ public sealed record ServiceView
 
     public required string Reason { get; init; }
 
-    /// <summary>Whether a quorum replica confirms this state; null from an older scheduler.</summary>
+    /// <summary>Whether a quorum replica confirms this state.</summary>
     public Freshness? Freshness { get; init; }
 
-    /// <summary>Whether the service runs, which <see cref="State"/> alone does not say; null from an older scheduler.</summary>
+    /// <summary>Whether the service runs, which <see cref="State"/> alone does not say.</summary>
     public ServiceHealth? Health { get; init; }
 
-    /// <summary>The reason for <see cref="Health"/>; null from an older scheduler.</summary>
+    /// <summary>The reason for <see cref="Health"/>.</summary>
     public string? HealthReason { get; init; }
 
     /// <summary>The name of the configured clone that the service belongs to, without a type; null for any other service.</summary>
@@ -37,7 +37,7 @@ public sealed record ServiceView
     /// <summary>The service's part in that clone: <c>instance</c> or <c>primary</c>. Null outside a clone.</summary>
     public string? CloneRole { get; init; }
 
-    /// <summary>A <see cref="Contracts.CheckResult"/>; null if it is stopped as planned, or if its owner runs an older release.</summary>
+    /// <summary>A <see cref="Contracts.CheckResult"/>; null if it is stopped as planned.</summary>
     public string? CheckResult { get; init; }
 
     /// <summary>True from a planned stop during the drain of a node until the service passes its checks again.</summary>

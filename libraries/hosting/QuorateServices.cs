@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Quorate.Hosting.Bus;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
@@ -17,7 +16,7 @@ namespace Quorate.Hosting;
 
 /// <summary>
 /// What the shells put into their containers. Hosted services start in the order of registration: call
-/// <see cref="AddQuorateDatabase"/> first, then <see cref="AddQuorateEndpoint"/> and <see cref="AddQuorateBus"/>, then the service's own.
+/// <see cref="AddQuorateDatabase"/> first, then the endpoints and the bus of <see cref="BusServices"/>, then the service's own.
 /// </summary>
 public static class QuorateServices
 {
@@ -86,20 +85,4 @@ public static class QuorateServices
         services.AddHostedService(static provider => provider.GetRequiredService<ParkedWatch>());
         return services;
     }
-
-    /// <inheritdoc cref="BusServices.AddQuorateBus"/>
-    public static IServiceCollection AddQuorateBus(
-        IServiceCollection services, QuorateOptions options, string component, BusConnection? shared = null) =>
-        services.AddQuorateBus(options, component, shared);
-
-    /// <inheritdoc cref="BusServices.AddQuorateEndpoint"/>
-    public static IServiceCollection AddQuorateEndpoint(IServiceCollection services, string queue, Action<EndpointBuilder> configure) =>
-        services.AddQuorateEndpoint(queue, configure);
-
-    /// <inheritdoc cref="BusServices.AddQuorateFanOut"/>
-    public static IServiceCollection AddQuorateFanOut(IServiceCollection services, string name, Action<EndpointBuilder> configure) =>
-        services.AddQuorateFanOut(name, configure);
-
-    /// <inheritdoc cref="BusServices.AddQuorateConsole"/>
-    public static ILoggingBuilder AddQuorateConsole(ILoggingBuilder logging) => logging.AddQuorateConsole();
 }

@@ -18,7 +18,7 @@ public sealed class DatabaseOrigin(ILogger<DatabaseOrigin> logger)
 
     /// <summary>True unless a message says that it was counted in another database; then it is told once.</summary>
     /// <param name="work">The transaction that would take it in.</param>
-    /// <param name="createdAt">As the message has it; 0 from a version that does not say.</param>
+    /// <param name="createdAt">As the message has it; 0 if it names no database.</param>
     public async Task<bool> IsOwnAsync(UnitOfWork work, long createdAt)
     {
         if (createdAt == 0 || createdAt == await ReadAsync(work))

@@ -1,8 +1,8 @@
-using System.Data.Common;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Database;
 
@@ -16,30 +16,19 @@ internal sealed class ReplicationCheck(IDatabase database, QuorateOptions option
 
     public IReadOnlyList<string> Degradations => _problem is { } problem ? [problem] : [];
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    // The health endpoint reports an outage itself, and the last result remains.
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => database is not PostgresDatabase postgres ? Task.CompletedTask
+        : new PeriodicLoop(TimeProvider.System) { LogFailure = static (_, _) => { } }
+            .EveryAsync(Interval, token => CheckAsync(postgres, token), stoppingToken);
+
+    private async Task CheckAsync(PostgresDatabase postgres, CancellationToken cancellationToken)
     {
-        if (database is not PostgresDatabase postgres)
+        // In a pair, a primary without a standby commits alone on purpose, and the status reports the single copy.
+        string? problem = await postgres.FindUnsafeSettingAsync(cancellationToken, options.BusNodesAreStandbys || options.IsWitness);
+        if (problem is not null && problem != _problem)
         {
-            return;
+            logger.UnsafeDatabaseSetting(problem);
         }
-        using PeriodicTimer timer = new(Interval);
-        do
-        {
-            try
-            {
-                // In a pair, a primary without a standby commits alone on purpose, and the status reports the single copy.
-                string? problem = await postgres.FindUnsafeSettingAsync(stoppingToken, options.BusNodesAreStandbys || options.IsWitness);
-                if (problem is not null && problem != _problem)
-                {
-                    logger.UnsafeDatabaseSetting(problem);
-                }
-                _problem = problem;
-            }
-            catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
-            {
-                // The health endpoint reports the outage itself; the last result remains.
-            }
-        }
-        while (await timer.WaitForNextTickAsync(stoppingToken));
+        _problem = problem;
     }
 }

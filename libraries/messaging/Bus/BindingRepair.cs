@@ -1,6 +1,7 @@
 using MassTransit;
 using MassTransit.RabbitMqTransport;
 using Microsoft.Extensions.Logging;
+using Quorate.Hosting.Timing;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
@@ -36,21 +37,12 @@ internal sealed class BindingRepair(string endpoint, IReadOnlyList<string> excha
         }
     }
 
-    private async Task RepairAsync(IConnection connection, CancellationToken cancellation)
+    private Task RepairAsync(IConnection connection, CancellationToken cancellation) => new PeriodicLoop(TimeProvider.System)
     {
-        while (!cancellation.IsCancellationRequested)
-        {
-            try
-            {
-                await Task.Delay(Interval, cancellation);
-                await BindAllAsync(connection, cancellation);
-            }
-            catch (Exception failure) when (failure is OperationCanceledException || RabbitMqHost.IsOutage(failure))
-            {
-                // The endpoint shares this connection, and reports its outages.
-            }
-        }
-    }
+        PausesFirst = true,
+        IsOutage = static failure => failure is OperationCanceledException || RabbitMqHost.IsOutage(failure),
+        LogFailure = static (_, _) => { }, // The endpoint shares this connection, and reports its outages.
+    }.RunAsync(token => BindAllAsync(connection, token), static token => Task.Delay(Interval, token), cancellation);
 
     private async Task BindAllAsync(IConnection connection, CancellationToken cancellation)
     {

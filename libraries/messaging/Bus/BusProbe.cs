@@ -2,6 +2,7 @@ using MassTransit;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Hosting.Logging;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Bus;
 
@@ -84,16 +85,7 @@ public sealed class BusProbe : BackgroundService
         {
             // What is sent before the queue is bound is lost. No longer than this: the broker may be away.
             await endpoint.Ready.WaitAsync(ReadyWait, _time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            using PeriodicTimer timer = new(Interval, _time);
-            do
-            {
-                await PingAsync(stoppingToken);
-            }
-            while (await timer.WaitForNextTickAsync(stoppingToken));
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
+            await new PeriodicLoop(_time).EveryAsync(Interval, PingAsync, stoppingToken);
         }
         finally
         {

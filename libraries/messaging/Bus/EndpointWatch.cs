@@ -1,5 +1,6 @@
 using MassTransit;
 using Microsoft.Extensions.Logging;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Bus;
 
@@ -48,7 +49,8 @@ internal sealed class EndpointWatch(Func<CancellationToken, Task<bool>> isReacha
         }
     }
 
-    public void Start() => _watching = Task.Run(() => WatchAsync(_stop.Token));
+    public void Start() =>
+        _watching = Task.Run(() => new PeriodicLoop(time) { PausesFirst = true }.EveryAsync(Interval, LookAsync, _stop.Token));
 
     public async ValueTask DisposeAsync()
     {
@@ -95,15 +97,6 @@ internal sealed class EndpointWatch(Func<CancellationToken, Task<bool>> isReacha
             // Whatever it is, it must not end the watch: nobody else would start an endpoint anew.
             logger.BrokerNotAsked(failure.Message);
             return false;
-        }
-    }
-
-    private async Task WatchAsync(CancellationToken cancellationToken)
-    {
-        using PeriodicTimer timer = new(Interval, time);
-        while (await timer.WaitForNextTickAsync(cancellationToken))
-        {
-            await LookAsync(cancellationToken);
         }
     }
 }

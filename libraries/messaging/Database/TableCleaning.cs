@@ -1,5 +1,5 @@
-using System.Data.Common;
 using Microsoft.Extensions.Hosting;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Database;
 
@@ -16,31 +16,7 @@ public abstract class TableCleaning(TimeProvider time) : BackgroundService
     protected abstract void TellFailure(string reason);
 
     /// <inheritdoc/>
-    protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using PeriodicTimer timer = new(Interval, time);
-        try
-        {
-            while (await timer.WaitForNextTickAsync(stoppingToken))
-            {
-                await CleanSafelyAsync(stoppingToken);
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
-        }
-    }
-
-    private async Task CleanSafelyAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await CleanAsync(time.GetUtcNow(), cancellationToken);
-        }
-        catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
-        {
-            TellFailure(failure.Message);
-        }
-    }
+    protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop(time) { PausesFirst = true, LogFailure = (_, reason) => TellFailure(reason) }
+            .EveryAsync(Interval, token => CleanAsync(time.GetUtcNow(), token), stoppingToken);
 }

@@ -1,7 +1,5 @@
-using System.Data.Common;
 using Microsoft.Extensions.Logging;
-using Quorate.Hosting.Database;
-using Quorate.Hosting.Logging;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Outbox;
 
@@ -31,40 +29,41 @@ internal sealed class DispatchLoop(DispatchTurn turn, WakeSignal signal, int bat
     /// <param name="dispatch">Sends one batch; null when another replica has the turn, else how many rows left.</param>
     /// <param name="clean">Forgets what is too old.</param>
     /// <param name="stoppingToken">Ends it.</param>
-    public async Task RunAsync(Func<CancellationToken, Task<int?>> dispatch, Func<CancellationToken, Task> clean, CancellationToken stoppingToken)
+    public Task RunAsync(Func<CancellationToken, Task<int?>> dispatch, Func<CancellationToken, Task> clean, CancellationToken stoppingToken)
     {
         long cleaned = time.GetTimestamp();
         int busyPauses = 0;
-        OutageLog outage = new(logger, $"Reading {turn.Table}", time);
-        while (!stoppingToken.IsCancellationRequested)
+        int? sent = null;
+        PeriodicLoop loop = new($"Reading {turn.Table}", time, logger)
         {
-            try
+            IsOutage = static failure => failure is OperationCanceledException || PeriodicLoop.IsDatabaseOutage(failure),
+            LogFailure = (log, reason) => log.DispatchFailed(turn.Table, reason),
+        };
+        return loop.RunAsync(SendAsync, PauseAsync, stoppingToken);
+
+        async Task SendAsync(CancellationToken token)
+        {
+            sent = await dispatch(token);
+            if (time.GetElapsedTime(cleaned) > Cleaning)
             {
-                int? sent = await dispatch(stoppingToken);
-                if (time.GetElapsedTime(cleaned) > Cleaning)
-                {
-                    cleaned = time.GetTimestamp();
-                    await clean(stoppingToken);
-                }
-                outage.Succeeded();
-                busyPauses = sent is null ? busyPauses + 1 : 0;
-                if (sent is null || sent < batchMax)
-                {
-                    bool looksSoon = busyPauses is > 0 and <= BusyPausesMax;
-                    TimeSpan pause = looksSoon ? BusyPause * busyPauses : turn.IsIdle ? IdleInterval : SweepInterval;
-                    turn.ExpectsRows = await signal.WaitAsync(pause, stoppingToken) || looksSoon;
-                }
+                cleaned = time.GetTimestamp();
+                await clean(token);
             }
-            catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+            busyPauses = sent is null ? busyPauses + 1 : 0;
+        }
+
+        async Task PauseAsync(CancellationToken token)
+        {
+            if (loop.Failure is not null)
             {
-                return;
-            }
-            catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException or OperationCanceledException)
-            {
-                outage.Failed(failure).DispatchFailed(turn.Table, failure.Message);
                 // A commit of this process shows that the database is back.
-                Task woken = signal.WaitAsync(SweepInterval, stoppingToken);
-                await woken.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await signal.WaitAsync(SweepInterval, token);
+            }
+            else if (sent is null || sent < batchMax)
+            {
+                bool looksSoon = busyPauses is > 0 and <= BusyPausesMax;
+                TimeSpan pause = looksSoon ? BusyPause * busyPauses : turn.IsIdle ? IdleInterval : SweepInterval;
+                turn.ExpectsRows = await signal.WaitAsync(pause, token) || looksSoon;
             }
         }
     }

@@ -1,14 +1,12 @@
 using System.Collections.Immutable;
-using System.Data.Common;
 using System.Globalization;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.Views;
-using Quorate.Hosting.Database;
-using Quorate.Hosting.Logging;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Parked;
 
@@ -33,7 +31,6 @@ public sealed class ParkedWatch(
 
     private readonly Dictionary<string, long> _told = [];
     private readonly UncountableQueues _uncountable = new(time);
-    private readonly OutageLog _outage = new(logger, "Counting parked messages", time);
     private volatile IReadOnlyList<string> _degradations = [];
     private volatile IReadOnlyList<QueueView> _counts = [];
 
@@ -56,22 +53,9 @@ public sealed class ParkedWatch(
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using PeriodicTimer timer = new(Interval, time);
-        try
-        {
-            do
-            {
-                await LookAsync(stoppingToken);
-            }
-            while (await timer.WaitForNextTickAsync(stoppingToken));
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
-        }
-    }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop("Counting parked messages", time, logger) { LogFailure = ForgetCounts }
+            .EveryAsync(Interval, LookAsync, stoppingToken);
 
     /// <summary>The queue of a node without its life: each start of a node would be a new series for ever.</summary>
     private static string LabelOf(string queue) =>
@@ -79,23 +63,20 @@ public sealed class ParkedWatch(
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
-        try
+        QueuesView view = await parked.CountAsync(await queues(cancellationToken), _uncountable, cancellationToken);
+        _degradations = [.. view.Queues.Where(static queue => queue.Parked > 0)
+            .Select(static queue => $"{queue.Parked} messages of {queue.Name} are parked: see `quorate queues`")];
+        _counts = view.Queues;
+        foreach (QueueView queue in view.Queues)
         {
-            QueuesView view = await parked.CountAsync(await queues(cancellationToken), _uncountable, cancellationToken);
-            _degradations = [.. view.Queues.Where(static queue => queue.Parked > 0)
-                .Select(static queue => $"{queue.Parked} messages of {queue.Name} are parked: see `quorate queues`")];
-            _counts = view.Queues;
-            foreach (QueueView queue in view.Queues)
-            {
-                await TellAsync(queue, cancellationToken);
-            }
-            _outage.Succeeded();
+            await TellAsync(queue, cancellationToken);
         }
-        catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
-        {
-            _counts = [];
-            _outage.Failed(failure).ParkedNotCounted(failure.Message);
-        }
+    }
+
+    private void ForgetCounts(ILogger log, string reason)
+    {
+        _counts = [];
+        log.ParkedNotCounted(reason);
     }
 
     private async Task TellAsync(QueueView queue, CancellationToken cancellationToken)

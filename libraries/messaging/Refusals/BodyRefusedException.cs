@@ -14,21 +14,6 @@ public class BodyRefusedException : SerializationException
         Reason = message;
     }
 
-    public BodyRefusedException()
-        : this(CatalogueMessage.MessageIncomplete, "the message is invalid")
-    {
-    }
-
-    public BodyRefusedException(string message)
-        : this(CatalogueMessage.MessageIncomplete, message)
-    {
-    }
-
-    public BodyRefusedException(string message, Exception innerException)
-        : this(CatalogueMessage.MessageIncomplete, $"{message}: {innerException.Message}")
-    {
-    }
-
     /// <summary>#37: no message at all; #38: of another version of the contracts; #39: something is missing or wrong.</summary>
     public CatalogueMessage Number { get; }
 

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Processes;
@@ -13,6 +14,12 @@ namespace Quorate.Hosting.Timing;
 internal sealed class PeriodicLoop(string activity, TimeProvider time, ILogger logger)
 {
     private readonly OutageLog _outage = new(logger, activity, time);
+
+    /// <summary>A loop that writes nothing to the log.</summary>
+    public PeriodicLoop(TimeProvider time)
+        : this("Background work", time, NullLogger.Instance)
+    {
+    }
 
     /// <summary>Logs the cause of an outage, after which the loop continues. If null, every failure ends the loop.</summary>
     public Action<ILogger, string>? LogFailure { get; init; }

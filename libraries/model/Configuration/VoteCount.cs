@@ -6,24 +6,23 @@ namespace Quorate.Model.Configuration;
 /// <summary>The quorum rule, shared by the quorum service, <c>simulate</c> and <c>config apply</c>.</summary>
 /// <param name="Votes">The votes present, including <paramref name="TieBreakerVotes"/>.</param>
 /// <param name="Needed">The votes needed for quorum.</param>
-/// <param name="TieBreakerVotes">The votes counted for <c>quorumd</c>; null if no tie-breaker is in use.</param>
+/// <param name="TieBreakerVotes">The votes counted for <c>quorumd</c>; null if none is configured.</param>
 public readonly record struct VoteCount(int Votes, int Needed, int? TieBreakerVotes)
 {
     /// <summary>True if the votes suffice.</summary>
     public bool IsQuorate => Votes >= Needed;
 
     /// <summary>Counts the online members.</summary>
-    public static VoteCount Of(ClusterConfiguration configuration, IEnumerable<MemberNode> members, bool usesTieBreaker = true)
+    public static VoteCount Of(ClusterConfiguration configuration, IEnumerable<MemberNode> members)
     {
         ILookup<bool, MemberNode> byPresence = members.ToLookup(node => node.State == NodeState.Online);
-        return Of(configuration, byPresence[true].Select(node => (node.Name, node.Problems)), usesTieBreaker)
+        return Of(configuration, byPresence[true].Select(node => (node.Name, node.Problems)))
             .Excusing(configuration, byPresence[false].Where(node => node.IsExcused).Select(node => node.Name));
     }
 
     /// <summary>Counts the nodes that are present. The tie-breaker can give them quorum, but never takes it away.</summary>
     public static VoteCount Of(
-        ClusterConfiguration configuration, IEnumerable<(NodeName Name, IReadOnlyList<NodeProblem>? Problems)> present,
-        bool usesTieBreaker = true)
+        ClusterConfiguration configuration, IEnumerable<(NodeName Name, IReadOnlyList<NodeProblem>? Problems)> present)
     {
         var nodes = present.Where(node => configuration.FindNode(node.Name) is not null).ToList();
         int votes = nodes.Sum(node => configuration.FindNode(node.Name)?.Votes ?? 0);
@@ -32,10 +31,10 @@ public readonly record struct VoteCount(int Votes, int Needed, int? TieBreakerVo
             return new(votes, configuration.Quorum.VotesNeeded, null);
         }
 
-        VoteCount without = new(votes, tieBreaker.NodeVotesNeeded, usesTieBreaker ? 0 : null);
+        VoteCount without = new(votes, tieBreaker.NodeVotesNeeded, 0);
         VoteCount total = new(votes + tieBreaker.Votes, configuration.Quorum.VotesNeeded, tieBreaker.Votes);
         bool anyPasses = nodes.Any(node => tieBreaker.Heuristics.IsEmpty || node.Problems?.Any(IsAboutHeuristics) != true);
-        return usesTieBreaker && anyPasses && (total.IsQuorate || !without.IsQuorate) ? total : without;
+        return anyPasses && (total.IsQuorate || !without.IsQuorate) ? total : without;
     }
 
     /// <summary>Lowers the votes needed by those of absent nodes, but not below one. See <see cref="MemberNode.IsExcused"/>.</summary>
@@ -44,10 +43,4 @@ public readonly record struct VoteCount(int Votes, int Needed, int? TieBreakerVo
 
     /// <summary>True for failed heuristics, and for heuristics that have not run yet.</summary>
     public static bool IsAboutHeuristics(NodeProblem problem) => problem.Check is TieBreaker.FailedCheck or TieBreaker.PendingCheck;
-
-    /// <summary>False while the quorum service ignores a configured tie-breaker because its upgrade is incomplete.</summary>
-    /// <remarks>An older scheduler stores the membership without its tie-breaker votes, but the total still includes them.</remarks>
-    public static bool UsesTieBreaker(ClusterConfiguration active, MembershipChanged? membership) =>
-        active.Quorum.TieBreaker is null || membership is not { TieBreakerVotes: null }
-        || membership.Votes > Of(active, membership.Nodes, usesTieBreaker: false).Votes;
 }

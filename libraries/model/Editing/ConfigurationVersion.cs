@@ -7,7 +7,7 @@ namespace Quorate.Model.Editing;
 /// <summary>Numbers an edited configuration.</summary>
 /// <remarks>
 /// An edit of version N is always N + 1. Because a scheduler accepts only a version above the active one, it refuses an edit that
-/// another has overtaken. This also holds for schedulers of earlier releases.
+/// another has overtaken.
 /// </remarks>
 public static class ConfigurationVersion
 {

@@ -10,7 +10,7 @@ namespace Quorate.Hosting.Fencing;
 /// session or group. A parent's end would hide it from a walk of the tree.
 /// </summary>
 /// <param name="mark">Not to be found anywhere else.</param>
-public class FenceRunProcesses(string mark)
+public sealed class FenceRunProcesses(string mark)
 {
     /// <summary>The variable that carries the mark.</summary>
     public const string Variable = "FENCE_RUN";

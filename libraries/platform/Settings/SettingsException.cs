@@ -11,11 +11,6 @@ public sealed class SettingsException : Exception
     {
     }
 
-    public SettingsException()
-        : this("the settings cannot be used")
-    {
-    }
-
     public SettingsException(string message, Exception innerException)
         : base(message, innerException) => Problems = [message];
 

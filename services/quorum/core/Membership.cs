@@ -18,8 +18,7 @@ public static class Membership
     {
         ImmutableArray<LeaseRow> rows = [.. situation.Rows.Select(row => ReportedProblems.ApplicableTo(situation.Configuration, row))];
         situation = situation with { Rows = rows };
-        bool usesTieBreaker = !situation.HasLegacyReplica || situation.Previous?.TieBreakerVotes is not null;
-        VoteCount votes = Count(situation.Configuration, situation.Rows, situation.Arbiter, usesTieBreaker);
+        VoteCount votes = Count(situation.Configuration, situation.Rows, situation.Arbiter);
         bool isQuorate = IsQuorateNow(situation, votes);
         ArbiterState arbiter = situation.Arbiter with
         {
@@ -49,16 +48,11 @@ public static class Membership
             : new MembershipTransition(arbiter, next, hasFormed, situation.Arbiter.IsQuorate && !isQuorate, string.Join("; ", changes));
     }
 
-    /// <summary>The votes of the configured nodes that are present.</summary>
-    public static int CountVotes(ClusterConfiguration configuration, ImmutableArray<LeaseRow> rows) =>
-        rows.Where(row => row.State == LeaseState.Live).Sum(row => configuration.FindNode(row.Node)?.Votes ?? 0);
-
     /// <summary>The votes of the present nodes and the tie-breaker. Those of absent, excused nodes are not needed.</summary>
-    internal static VoteCount Count(
-        ClusterConfiguration configuration, ImmutableArray<LeaseRow> rows, ArbiterState arbiter, bool usesTieBreaker = true)
+    internal static VoteCount Count(ClusterConfiguration configuration, ImmutableArray<LeaseRow> rows, ArbiterState arbiter)
     {
         LeaseRow[] present = [.. rows.Where(row => row.State == LeaseState.Live)];
-        return VoteCount.Of(configuration, present.Select(row => (row.Node, row.Problems)), usesTieBreaker)
+        return VoteCount.Of(configuration, present.Select(row => (row.Node, row.Problems)))
             .Excusing(configuration, arbiter.Excused.Except(present.Select(row => row.Node)));
     }
 

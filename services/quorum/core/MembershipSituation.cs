@@ -32,9 +32,6 @@ public sealed record MembershipSituation
     /// <summary>The stored findings of all replicas' fence device checks, in a stable order.</summary>
     public ImmutableArray<FenceDeviceWarning> FenceWarnings { get; init; } = [];
 
-    /// <summary>True while a replica is running that ignores <c>quorumd</c>, and would undo a generation that counts its votes.</summary>
-    public bool HasLegacyReplica { get; init; }
-
     internal ImmutableDictionary<NodeName, FenceEvidence> FenceEvidence { get; init; } = [];
 
     internal FenceActivity Fencing { get; init; } = FenceActivity.None;

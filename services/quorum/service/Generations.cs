@@ -19,9 +19,6 @@ internal sealed class Generations(
     private const string OrderingKey = "quorum";
 
     /// <summary>As of the last tick.</summary>
-    public bool HasLegacyReplica { get; set; }
-
-    /// <inheritdoc cref="HasLegacyReplica"/>
     public ImmutableArray<FenceDeviceWarning> FenceWarnings { get; set; } = [];
 
     /// <summary>The rows, with all else that this replica knows about the membership.</summary>
@@ -30,7 +27,6 @@ internal sealed class Generations(
         Configuration = configuration.Current,
         Arbiter = arbiter,
         Previous = previous,
-        HasLegacyReplica = HasLegacyReplica,
         Rows = rows,
         FenceWarnings = FenceWarnings,
         FenceEvidence = view.FenceEvidence,

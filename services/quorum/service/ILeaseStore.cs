@@ -17,7 +17,6 @@ internal interface ILeaseStore
     Task<IReadOnlyDictionary<NodeName, string>> TracesAsync(IEnumerable<(NodeName Node, Incarnation Incarnation)> lives);
     Task AdmitAsync(LeaseRow row);
     Task<StateRow> BeatAsync(string replica, DateTimeOffset now);
-    Task<bool> HasLegacyReplicaAsync(DateTimeOffset since);
     Task<bool> AdvanceAsync(long fromGeneration, MembershipTransition next);
     Task RestrainAsync(ArbiterState state);
     Task DistrustAsync();

@@ -218,10 +218,6 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
         """,
         new { replica, now }, transaction)).ToRow();
 
-    /// <summary>True if a replica that ignores <c>quorumd</c> was active after the given time.</summary>
-    public async Task<bool> HasLegacyReplicaAsync(DateTimeOffset since) => await connection.ExecuteScalarAsync<long>(
-        "SELECT COUNT(*) FROM quorum_replica_beat WHERE tie_breaker_beat <> beat AND beaten_at > @since", new { since }, transaction) > 0;
-
     /// <summary>The next generation, if the one it follows is still the newest.</summary>
     public async Task<bool> AdvanceAsync(long fromGeneration, MembershipTransition next) =>
         await connection.ExecuteAsync(

@@ -1,5 +1,6 @@
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
+using Quorate.Hosting.Timing;
 using Quorate.Quorum.Core;
 
 namespace Quorate.Quorum.Service;
@@ -11,31 +12,24 @@ namespace Quorate.Quorum.Service;
 internal sealed class MembershipRepublisher(
     ReplicaTiming timing, ReplicaView view, IBusSender bus, TimeProvider time) : BackgroundService
 {
+    private MembershipChanged? _due;
+
     /// <summary>Normally the outbox is first, so that a change arrives after the messages that explain it.</summary>
     private TimeSpan OutboxLead => timing.Current.TickInterval / 2;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
-    public async Task RunAsync(CancellationToken stoppingToken)
-    {
-        try
-        {
-            while (true)
-            {
-                MembershipChanged? membership;
-                using (time.CreateTimer(Repeat, null, timing.Current.RepublishInterval - OutboxLead, Timeout.InfiniteTimeSpan))
-                {
-                    membership = await view.Announcements.Reader.ReadAsync(stoppingToken);
-                }
+    public Task RunAsync(CancellationToken stoppingToken) => new PeriodicLoop(time) { PausesFirst = true }
+        .RunAsync(token => _due is null ? Task.CompletedTask : bus.TryPublishAsync(_due, token), WaitUntilDueAsync, stoppingToken);
 
-                await Task.Delay(OutboxLead, time, stoppingToken);
-                await (membership is null ? Task.CompletedTask : bus.TryPublishAsync(membership, stoppingToken));
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+    private async Task WaitUntilDueAsync(CancellationToken cancellation)
+    {
+        using (time.CreateTimer(Repeat, null, timing.Current.RepublishInterval - OutboxLead, Timeout.InfiniteTimeSpan))
         {
-            // Stopping.
+            _due = await view.Announcements.Reader.ReadAsync(cancellation);
         }
+
+        await Task.Delay(OutboxLead, time, cancellation);
     }
 
     private void Repeat(object? state) => view.Announcements.Writer.TryWrite(view.Membership);

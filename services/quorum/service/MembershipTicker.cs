@@ -6,6 +6,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Processes;
 using Quorate.Hosting.Settings;
+using Quorate.Hosting.Timing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Maintenance;
@@ -46,22 +47,9 @@ internal sealed class MembershipTicker(
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
-    public async Task RunAsync(CancellationToken stoppingToken)
-    {
-        try
-        {
-            while (true)
-            {
-                using IDisposable? round = LoopWatchdog.Watch("failure detection", timing.Current.Ttl * LoopWatchdog.LeasesPerRound);
-                await TickSafelyAsync(stoppingToken);
-                await view.WaitForTickAsync(Pause(), time, stoppingToken);
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
-        }
-    }
+    public Task RunAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop("failure detection", time, logger) { WatchdogAllowance = () => timing.Current.Ttl * LoopWatchdog.LeasesPerRound }
+            .RunAsync(TickSafelyAsync, token => view.WaitForTickAsync(Pause(), time, token), stoppingToken);
 
     /// <summary>Until the next tick, or until a wait ends: a node is lost and fenced when its time is over, not up to a tick later.</summary>
     private TimeSpan Pause()
@@ -160,8 +148,6 @@ internal sealed class MembershipTicker(
         IReadOnlyList<FenceRow> fences = rows.OpenFences > 0 ? await work.Fences.ReadOpenAsync() : [];
         await ReadFenceDevicesAsync(work, rows);
         IReadOnlyList<MaintenanceRequest> requests = rows.MaintenanceRequests > 0 ? await work.ReadMaintenanceRequestsAsync() : [];
-        generations.HasLegacyReplica = configuration.Current.Quorum.TieBreaker is not null
-            && await work.Leases.HasLegacyReplicaAsync(time.GetUtcNow() - timing.Current.Ttl);
         Reading reading = new()
         {
             BeganAt = beganAt,

@@ -67,7 +67,7 @@ internal static class QuorumTables
         // Failed health checks as a JSON list; empty text for none.
         "ALTER TABLE quorum_lease ADD COLUMN problems TEXT NOT NULL DEFAULT ''",
         "ALTER TABLE quorum_replica_beat ADD COLUMN fence_warnings TEXT NOT NULL DEFAULT '[]'",
-        // Equals beat for a replica that counts the votes of quorumd; older replicas do not update it.
+        // Must equal beat, or a replica of 0.5.0 can ignore the votes of quorumd.
         "ALTER TABLE quorum_replica_beat ADD COLUMN tie_breaker_beat BIGINT NOT NULL DEFAULT 0",
         // Replica IDs, separated by spaces; cleared when the incarnation ends. A replica of a release without failsafe would count time
         // as fencing while the others extend the lease. It does not clear the column, so the constraint rejects its update (rule S15).

@@ -1,6 +1,7 @@
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Settings;
+using Quorate.Hosting.Timing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Failsafe;
 using Quorate.Quorum.Service.Failsafe;
@@ -17,32 +18,30 @@ internal sealed class ReplicaReporter(
     /// <summary>Schedulers trust a report for at least 5 s. While all is well, reports up to this far apart keep the status fresh.</summary>
     private static readonly TimeSpan QuietIntervalMax = TimeSpan.FromSeconds(2);
 
+    private TimeSpan _interval;
+    private ArbiterSeen? _previous;
+
     public Task PublishAsync(FenceCheckReport? fenceCheck, CancellationToken cancellation) =>
         bus.TryPublishAsync(view.Seen(options.Replica) with { Status = Status(), FenceCheck = fenceCheck }, cancellation);
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
-    public async Task RunAsync(CancellationToken stoppingToken)
+    public Task RunAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop(time).RunAsync(ReportAsync, token => Task.Delay(_interval, time, token), stoppingToken);
+
+    private async Task ReportAsync(CancellationToken cancellation)
     {
-        try
+        if (_interval == TimeSpan.Zero)
         {
-            await view.FirstLook.WaitAsync(stoppingToken);
-            TimeSpan interval = timing.Current.Ttl / ReportsPerTtl;
-            ArbiterSeen? previous = null;
-            while (true)
-            {
-                // Each report is a replicated write to one queue per process, so a short lease omits every second one that has no news.
-                ArbiterSeen report = view.Seen(options.Replica) with { Status = Status() };
-                bool isOmitted = interval * 2 <= QuietIntervalMax && previous is not null && IsRoutine(previous) && IsRoutine(report)
-                    && (previous.Era, previous.Stored?.Generation) == (report.Era, report.Stored?.Generation);
-                previous = !isOmitted && await bus.TryPublishAsync(report, stoppingToken) ? report : null;
-                await Task.Delay(interval, time, stoppingToken);
-            }
+            await view.FirstLook.WaitAsync(cancellation);
+            _interval = timing.Current.Ttl / ReportsPerTtl;
         }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // The host is stopping.
-        }
+
+        // Each report is a replicated write to one queue per process, so a short lease omits every second one that has no news.
+        ArbiterSeen report = view.Seen(options.Replica) with { Status = Status() };
+        bool isOmitted = _interval * 2 <= QuietIntervalMax && _previous is not null && IsRoutine(_previous) && IsRoutine(report)
+            && (_previous.Era, _previous.Stored?.Generation) == (report.Era, report.Stored?.Generation);
+        _previous = !isOmitted && await bus.TryPublishAsync(report, cancellation) ? report : null;
     }
 
     private static bool IsRoutine(ArbiterSeen report) =>

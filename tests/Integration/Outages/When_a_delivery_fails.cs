@@ -47,7 +47,7 @@ public sealed class When_a_delivery_fails
     {
         Assert.NotNull(DeliveryRetry.PauseAfter(Failure(state), DeliveryRetry.ConflictsMax, outages: 0));
         Assert.Null(DeliveryRetry.PauseAfter(Failure(state), DeliveryRetry.ConflictsMax + 1, outages: 0));
-        Assert.Null(DeliveryRetry.PauseAfter(new SagaConflictException(), DeliveryRetry.ConflictsMax + 1, outages: 0));
+        Assert.Null(DeliveryRetry.PauseAfter(new SagaConflictException("changed"), DeliveryRetry.ConflictsMax + 1, outages: 0));
     }
 
     [Theory]

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Runtime.Versioning;
 using Quorate.Contracts;
 using Quorate.Executor.Guard.Containment;
-using Quorate.Quorum.Service.Fencing;
+using Quorate.Hosting.Fencing;
 using Quorate.Tests.Integration.Guard;
 
 namespace Quorate.Tests.Integration.Processes;
@@ -20,7 +20,8 @@ public sealed class When_a_process_becomes_another_program
 
     [Fact]
     [Trait("Rule", "S6")]
-    public Task A_fence_agent_leaves_none() => MissNoneAsync(FenceProcesses.Variable, Guid.NewGuid().ToString("N"), mark => new FenceProcesses(mark).EndAllAsync());
+    public Task A_fence_agent_leaves_none() =>
+        MissNoneAsync(FenceRunProcesses.Variable, Guid.NewGuid().ToString("N"), mark => new FenceRunProcesses(mark).EndAllAsync());
 
     [Fact]
     [Trait("Rule", "S9")]

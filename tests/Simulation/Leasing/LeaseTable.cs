@@ -112,8 +112,6 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
         return world.Breaks(Mutation.FencesWhileInquorate) ? row with { State = row.State with { IsQuorate = true } } : row;
     }
 
-    public Task<bool> HasLegacyReplicaAsync(DateTimeOffset since) => throw new NotSupportedException("no schedule has a tie-breaker");
-
     public Task<bool> AdvanceAsync(long fromGeneration, MembershipTransition next) => session.UpdateAsync<StateRow>(StateKey, (work, _) =>
     {
         (ArbiterState stored, ArbiterState to) = (StateOf(work).State, next.Arbiter);

@@ -27,7 +27,7 @@ internal enum BootVerdict
     SameBoot,
     NewBoot,
 
-    /// <summary>The node runs a release that does not report its boot.</summary>
+    /// <summary>The node has not reported its boot.</summary>
     Unknown,
 }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Threading.Channels;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Telemetry;
+using Quorate.Hosting.Timing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Failsafe;
 
@@ -83,20 +84,9 @@ internal sealed class FailsafeKeeper : BackgroundService, IDegradation
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
-    public async Task RunAsync(CancellationToken stoppingToken)
-    {
-        try
-        {
-            while (await _saveRequests.Reader.ReadAsync(stoppingToken))
-            {
-                await SaveAsync();
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // A version that is not saved has not been reported.
-        }
-    }
+    /// <summary>Nothing is saved at the end, because a version that is not saved has not been reported.</summary>
+    public Task RunAsync(CancellationToken stoppingToken) => new PeriodicLoop(_time) { PausesFirst = true }
+        .RunAsync(_ => SaveAsync(), async token => await _saveRequests.Reader.ReadAsync(token), stoppingToken);
 
     private async Task SaveAsync()
     {

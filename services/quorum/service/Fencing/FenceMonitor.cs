@@ -7,6 +7,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Fencing;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
@@ -29,38 +30,35 @@ internal sealed class FenceMonitor(
 
     private readonly ConcurrentDictionary<(NodeName Node, string Device), Finding> _findings = new();
     private FenceDeviceWarning[] _storedWaits = [];
+    private (string Subject, long At)? _lastCheck;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop(time) { PausesFirst = true }.RunAsync(CheckIfDueAsync, PauseAsync, stoppingToken);
+
+    private async Task PauseAsync(CancellationToken cancellation)
+    {
+        await view.FirstLook.WaitAsync(cancellation);
+        await Task.Delay(PollInterval, time, cancellation);
+    }
+
+    private async Task CheckIfDueAsync(CancellationToken cancellation)
     {
         TimeSpan interval = TimeSpan.FromSeconds(options.FenceMonitorIntervalSeconds);
-        (string Subject, long At)? last = null;
-        try
+        ClusterConfiguration current = configuration.Current;
+        ClusterNode[] nodes = interval == TimeSpan.Zero ? [] : [.. current.Nodes.Where(node => node.HasFenceDevice)];
+        string subject = $"{current.Digest} {string.Join(' ', nodes.Select(node => OnlineIncarnation(node.Name)))}";
+        List<string> requested = requests.Take();
+        if (requested.Count > 0 || _lastCheck is not { } before || before.Subject != subject
+            || (nodes.Length > 0 && time.GetElapsedTime(before.At) >= interval))
         {
-            await view.FirstLook.WaitAsync(stoppingToken);
-            while (true)
-            {
-                await Task.Delay(PollInterval, time, stoppingToken);
-                ClusterConfiguration current = configuration.Current;
-                ClusterNode[] nodes = interval == TimeSpan.Zero ? [] : [.. current.Nodes.Where(node => node.HasFenceDevice)];
-                string subject = $"{current.Digest} {string.Join(' ', nodes.Select(node => OnlineIncarnation(node.Name)))}";
-                List<string> requested = requests.Take();
-                if (requested.Count > 0 || last is not { } before || before.Subject != subject
-                    || (nodes.Length > 0 && time.GetElapsedTime(before.At) >= interval))
-                {
-                    view.PowerFencing = await ClassifyAsync(current, stoppingToken);
-                    await requests.RespondAsync(requested, await CheckAllAsync(nodes, stoppingToken), stoppingToken);
-                    await StoreAsync(stoppingToken);
-                    last = (subject, time.GetTimestamp());
-                }
-                else if (!waits.Warnings.SequenceEqual(_storedWaits))
-                {
-                    await StoreAsync(stoppingToken);
-                }
-            }
+            view.PowerFencing = await ClassifyAsync(current, cancellation);
+            await requests.RespondAsync(requested, await CheckAllAsync(nodes, cancellation), cancellation);
+            await StoreAsync(cancellation);
+            _lastCheck = (subject, time.GetTimestamp());
         }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        else if (!waits.Warnings.SequenceEqual(_storedWaits))
         {
-            // The replica is stopping.
+            await StoreAsync(cancellation);
         }
     }
 

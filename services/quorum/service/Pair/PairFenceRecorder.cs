@@ -5,6 +5,7 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
+using Quorate.Hosting.Timing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Service.Configuration;
@@ -22,20 +23,10 @@ internal sealed class PairFenceRecorder(
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     private readonly OutageLog _outage = new(logger, "Recording the peer's fence", time);
+    private DateTime _recordedWriteTime;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        for (DateTime recorded = default; !stoppingToken.IsCancellationRequested;)
-        {
-            if (new FileInfo(options.PairFenceFile) is { Exists: true, LastWriteTimeUtc: var written } && written != recorded
-                && await TryRecordAsync(ReadFile, stoppingToken))
-            {
-                recorded = written;
-            }
-
-            await Task.Delay(Interval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop(time).RunAsync(RecordIfChangedAsync, token => Task.Delay(Interval, time, token), stoppingToken);
 
     public async Task<bool> TryRecordAsync(Func<PairFence> read, CancellationToken cancellation)
     {
@@ -56,6 +47,15 @@ internal sealed class PairFenceRecorder(
         {
             _outage.Failed(failure).PairFenceNotRecorded(failure.Message);
             return false;
+        }
+    }
+
+    private async Task RecordIfChangedAsync(CancellationToken cancellation)
+    {
+        if (new FileInfo(options.PairFenceFile) is { Exists: true, LastWriteTimeUtc: var written } && written != _recordedWriteTime
+            && await TryRecordAsync(ReadFile, cancellation))
+        {
+            _recordedWriteTime = written;
         }
     }
 

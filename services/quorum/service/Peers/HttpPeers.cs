@@ -52,7 +52,7 @@ internal sealed class HttpPeers(QuorateOptions options, TimeProvider time, ILogg
         }
         catch (Exception failure) when (failure is HttpRequestException or JsonException or OperationCanceledException)
         {
-            // A replica that is down shows in the status, and one of an earlier release has no such route.
+            // A replica that is down shows in the status.
             return null;
         }
     }

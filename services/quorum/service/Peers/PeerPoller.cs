@@ -1,3 +1,4 @@
+using Quorate.Hosting.Timing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Peers;
 
@@ -22,40 +23,42 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
     /// <summary>A release waits for the report of a peer, so peers are asked this much more often while the primary is silent.</summary>
     private const int Hurry = 3;
 
+    /// <summary>One request at a time for each peer, and in the last place one release.</summary>
+    private readonly Task[] _work = [.. Enumerable.Repeat(Task.CompletedTask, peers.Count + 1)];
+    private TimeSpan _askedAt;
+    private bool _isPrimarySilent;
+
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
     public async Task RunAsync(CancellationToken stoppingToken)
     {
-        // One request at a time for each peer, and in the last place one release.
-        Task[] work = [.. Enumerable.Repeat(Task.CompletedTask, peers.Count + 1)];
-        TimeSpan askedAt = witness.Now;
-        try
+        if (peers.Count > 0)
         {
-            while (peers.Count > 0)
+            _askedAt = witness.Now;
+            await new PeriodicLoop(time).RunAsync(
+                PollAsync, token => Task.Delay(timing.Current.TickInterval / (_isPrimarySilent ? Hurry : 1), time, token), stoppingToken);
+            await Task.WhenAll(_work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task PollAsync(CancellationToken cancellation)
+    {
+        PeerReport own = witness.Report();
+        _isPrimarySilent = own.Primary is not null;
+        if (_isPrimarySilent || !own.Nodes.IsEmpty || witness.Now - _askedAt >= IdleInterval)
+        {
+            _askedAt = witness.Now;
+            foreach (int peer in Enumerable.Range(0, peers.Count).Where(peer => _work[peer].IsCompleted))
             {
-                PeerReport own = witness.Report();
-                if (own.Primary is not null || !own.Nodes.IsEmpty || witness.Now - askedAt >= IdleInterval)
-                {
-                    askedAt = witness.Now;
-                    foreach (int peer in Enumerable.Range(0, peers.Count).Where(peer => work[peer].IsCompleted))
-                    {
-                        await work[peer];
-                        work[peer] = AskAsync(peer, own.Replica, stoppingToken);
-                    }
-                }
-
-                if (work[^1].IsCompleted)
-                {
-                    await work[^1];
-                    work[^1] = releaser.ReviewAsync(witness.FindLostPrimary(), stoppingToken);
-                }
-
-                await Task.Delay(timing.Current.TickInterval / (own.Primary is null ? 1 : Hurry), time, stoppingToken);
+                await _work[peer];
+                _work[peer] = AskAsync(peer, own.Replica, cancellation);
             }
         }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+
+        if (_work[^1].IsCompleted)
         {
-            await Task.WhenAll(work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _work[^1];
+            _work[^1] = releaser.ReviewAsync(witness.FindLostPrimary(), cancellation);
         }
     }
 

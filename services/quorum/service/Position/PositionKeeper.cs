@@ -1,4 +1,5 @@
 using Quorate.Hosting.Telemetry;
+using Quorate.Hosting.Timing;
 using Quorate.Quorum.Core;
 
 namespace Quorate.Quorum.Service.Position;
@@ -28,21 +29,10 @@ internal sealed class PositionKeeper(IPositionFile file, ReplicaView view, Repli
 
     public async Task RunAsync(CancellationToken stoppingToken)
     {
-        if (!file.IsKept)
+        if (file.IsKept)
         {
-            return;
-        }
-
-        try
-        {
-            while (true)
-            {
-                await Task.Delay(timing.Current.HeartbeatInterval, time, stoppingToken);
-                await WriteAsync();
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
+            await new PeriodicLoop(time) { PausesFirst = true }
+                .RunAsync(_ => WriteAsync(), token => Task.Delay(timing.Current.HeartbeatInterval, time, token), stoppingToken);
             await WriteAsync();
         }
     }

@@ -1,9 +1,8 @@
 using Quorate.Contracts;
-using Quorate.Contracts.Catalogue;
 
 namespace Quorate.Scheduler.Service;
 
-/// <summary>Everything the scheduler logs. The catalogue's numbers keep theirs; our own are 1200 to 1299.</summary>
+/// <summary>The scheduler's log events, 1200 to 1299. <see cref="CatalogueLog"/> logs the numbered messages.</summary>
 internal static partial class Log
 {
     [LoggerMessage(EventId = 1200, Level = LogLevel.Information, Message = "{Service} epoch {Epoch}: {Reason} ({Cause})")]
@@ -11,25 +10,6 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1201, Level = LogLevel.Debug, Message = "{Service}: no change after {Cause}: {Reason}")]
     public static partial void EventIgnored(this ILogger logger, ServiceName service, string cause, string reason);
-
-    [LoggerMessage(EventId = (int)CatalogueMessage.ServiceParked, EventName = nameof(CatalogueMessage.ServiceParked), Level = LogLevel.Critical,
-        Message = "#1203: Service {Service} is parked after an internal error: {Why}. This is a defect; keep the history and report it")]
-    public static partial void ServiceParked(this ILogger logger, ServiceName service, string why);
-
-    [LoggerMessage(EventId = (int)CatalogueMessage.SecondCopyFound, EventName = nameof(CatalogueMessage.SecondCopyFound),
-        Level = LogLevel.Critical,
-        Message = "#1230: A second copy of {Service} runs on {Node} outside cluster control: {Resources}")]
-    private static partial void SecondCopyFound(this ILogger logger, string service, string node, string resources);
-
-    [LoggerMessage(EventId = (int)CatalogueMessage.StrayCopyFound, EventName = nameof(CatalogueMessage.StrayCopyFound),
-        Level = LogLevel.Warning,
-        Message = "#1231: {Service} runs on {Node} outside cluster control: {Resources}")]
-    private static partial void StrayCopyFound(this ILogger logger, string service, string node, string resources);
-
-    [LoggerMessage(EventId = (int)CatalogueMessage.StrayCopyEnded, EventName = nameof(CatalogueMessage.StrayCopyEnded),
-        Level = LogLevel.Information,
-        Message = "#1232: The copy of {Service} outside cluster control on {Node} is no longer reported: {Why}")]
-    private static partial void StrayCopyEnded(this ILogger logger, string service, string node, string why);
 
     [LoggerMessage(EventId = 1204, Level = LogLevel.Warning,
         Message = "Skipped {Service}, which is parked (quarantined): {Why}. Check where it runs, then run quorate unpark")]

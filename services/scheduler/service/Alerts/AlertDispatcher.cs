@@ -1,5 +1,6 @@
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Service.Events;
 using Quorate.Scheduler.Service.Store;
 
@@ -28,30 +29,17 @@ internal sealed class AlertDispatcher(
 
     private (long Version, long Timestamp) _seen = (-1, 0);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        bool isPaused = false;
-        while (!stoppingToken.IsCancellationRequested)
+        PeriodicLoop loop = new($"Alert delivery to {feed.Cursor}", time, logger)
         {
-            TimeSpan pause = WatchInterval;
-            try
-            {
-                pause = await StepAsync(stoppingToken);
-                isPaused = false;
-            }
-            catch (Exception failure)
-            {
-                // No failure of alerting may stop the scheduler.
-                if (!isPaused && !stoppingToken.IsCancellationRequested)
-                {
-                    logger.AlertsPaused(target.Name, failure.Message);
-                }
-
-                isPaused = true;
-            }
-
-            await Task.Delay(pause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+            IsOutage = static _ => true, // No failure of alerting may stop the scheduler.
+            LogFailure = (log, reason) => log.AlertsPaused(target.Name, reason),
+        };
+        TimeSpan pause = WatchInterval;
+        return loop.RunAsync(
+            async ct => pause = await StepAsync(ct), ct => Task.Delay(loop.Failure is null ? pause : WatchInterval, time, ct),
+            stoppingToken);
     }
 
     /// <returns>The pause before the next step.</returns>

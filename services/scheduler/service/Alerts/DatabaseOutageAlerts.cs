@@ -1,5 +1,6 @@
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Settings;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Core.Alerts;
 using Quorate.Scheduler.Core.Redundancy;
 using Quorate.Scheduler.Service.Configuration;
@@ -17,32 +18,24 @@ internal sealed class DatabaseOutageAlerts(
     private const int RetryDelaySeconds = 30;
 
     private readonly Queue<AlertView> _pending = new();
+    private DatabaseOutageState _state = new();
     private long? _failedAt;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using PeriodicTimer timer = new(RedundancyMonitor.Round, time);
-        DatabaseOutageState state = new();
-        try
-        {
-            while (await timer.WaitForNextTickAsync(stoppingToken))
-            {
-                string? reason = monitor.DatabaseFailure ?? (reports.AllLackDatabase ? "no quorum replica can commit" : null);
-                (state, ProblemEvent? change) = state.After(reason is null ? null : Observations.DatabaseOutage(options.Replica, reason));
-                if (change is not null)
-                {
-                    Enqueue(change);
-                }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop(time) { PausesFirst = true }.EveryAsync(RedundancyMonitor.Round, CheckAsync, stoppingToken);
 
-                if (_pending.Count > 0 && (_failedAt is not { } at || time.GetElapsedTime(at).TotalSeconds >= RetryDelaySeconds))
-                {
-                    await DeliverAsync(_pending.Peek(), stoppingToken);
-                }
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+    private async Task CheckAsync(CancellationToken ct)
+    {
+        string? reason = monitor.DatabaseFailure ?? (reports.AllLackDatabase ? "no quorum replica can commit" : null);
+        (_state, ProblemEvent? change) = _state.After(reason is null ? null : Observations.DatabaseOutage(options.Replica, reason));
+        if (change is not null)
         {
-            // The host is stopping.
+            Enqueue(change);
+        }
+
+        if (_pending.Count > 0 && (_failedAt is not { } at || time.GetElapsedTime(at).TotalSeconds >= RetryDelaySeconds))
+        {
+            await DeliverAsync(_pending.Peek(), ct);
         }
     }
 

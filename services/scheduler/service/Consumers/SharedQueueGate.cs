@@ -3,6 +3,7 @@ using Dapper;
 using Quorate.Contracts;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Service.Status;
 
 namespace Quorate.Scheduler.Service.Consumers;
@@ -18,26 +19,25 @@ internal sealed class SharedQueueGate(
     /// <summary>After a failover, the quorum replicas can find the new primary a little earlier.</summary>
     private static readonly TimeSpan LagMin = TimeSpan.FromSeconds(5);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        bool wasCutOff = false;
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            await Task.Delay(Round, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            bool isCutOff = reports.ConfirmingFor() > LagMin && recorder.Freshness != Freshness.Fresh && !await CanReadAsync(stoppingToken)
-                && !stoppingToken.IsCancellationRequested;
-            if (isCutOff && !wasCutOff)
-            {
-                logger.QueuesLeft();
-                await bus.SuspendAsync([SchedulerHost.Queue, SchedulerHost.HintQueue], Round, stoppingToken);
-            }
-            else if (wasCutOff && !isCutOff && !stoppingToken.IsCancellationRequested)
-            {
-                bus.Resume();
-            }
+    private bool _wasCutOff;
 
-            wasCutOff = isCutOff;
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop(time) { PausesFirst = true }.RunAsync(CheckAsync, ct => Task.Delay(Round, time, ct), stoppingToken);
+
+    private async Task CheckAsync(CancellationToken ct)
+    {
+        bool isCutOff = reports.ConfirmingFor() > LagMin && recorder.Freshness != Freshness.Fresh && !await CanReadAsync(ct);
+        ct.ThrowIfCancellationRequested();
+        if (isCutOff && !_wasCutOff)
+        {
+            logger.QueuesLeft();
+            await bus.SuspendAsync([SchedulerHost.Queue, SchedulerHost.HintQueue], Round, ct);
         }
+        else if (_wasCutOff && !isCutOff)
+        {
+            bus.Resume();
+        }
+        _wasCutOff = isCutOff;
     }
 
     /// <summary>A slow disk also leaves the recorder behind, but on every scheduler.</summary>

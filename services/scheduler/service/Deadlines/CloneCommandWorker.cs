@@ -1,8 +1,6 @@
-using System.Data.Common;
-using Quorate.Hosting.Database;
-using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Sagas;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
 
@@ -16,31 +14,22 @@ internal sealed class CloneCommandWorker(
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan WaitInterval = TimeSpan.FromMilliseconds(500);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        OutageLog outage = new(logger, "Advancing commands for clones", time);
-        for ((Task stored, bool isWaiting) = (results.Stored.Next, false); !stoppingToken.IsCancellationRequested;)
-        {
-            try
-            {
-                await results.Stored.WaitAsync(stored, isWaiting ? WaitInterval : IdleInterval, stoppingToken);
-                (stored, isWaiting) = (results.Stored.Next, false);
-                foreach (string requestId in await units.Create().RunAsync(OperationStore.OpenWithPartsAsync, stoppingToken))
-                {
-                    isWaiting |= await units.Create().RunAsync((work, ct) => commands.AdvanceAsync(work, requestId, ct), stoppingToken);
-                }
+    private Task _stored = results.Stored.Next;
+    private bool _isWaiting;
 
-                outage.Succeeded();
-            }
-            catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException
-                or SagaConflictException or RowUnreadableException)
-            {
-                outage.Failed(failure).TickFailed(failure.Message);
-            }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => new PeriodicLoop("Advancing commands for clones", time, logger)
+    {
+        PausesFirst = true,
+        IsOutage = static failure => PeriodicLoop.IsDatabaseOutage(failure) || failure is SagaConflictException or RowUnreadableException,
+        LogFailure = Log.TickFailed,
+    }.RunAsync(AdvanceAsync, ct => results.Stored.WaitAsync(_stored, _isWaiting ? WaitInterval : IdleInterval, ct), stoppingToken);
+
+    private async Task AdvanceAsync(CancellationToken ct)
+    {
+        (_stored, _isWaiting) = (results.Stored.Next, false);
+        foreach (string requestId in await units.Create().RunAsync(OperationStore.OpenWithPartsAsync, ct))
+        {
+            _isWaiting |= await units.Create().RunAsync((work, token) => commands.AdvanceAsync(work, requestId, token), ct);
         }
     }
 }

@@ -1,7 +1,5 @@
-using System.Data.Common;
 using Quorate.Contracts;
-using Quorate.Hosting.Database;
-using Quorate.Hosting.Logging;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Evaluation;
@@ -43,31 +41,24 @@ internal sealed class CommandSweep(
         }
     }
 
-    public async Task RunAsync(CancellationToken ct)
+    public Task RunAsync(CancellationToken stop)
     {
-        OutageLog outage = new(logger, "Checking pending commands", time);
+        PeriodicLoop loop = new("Checking pending commands", time, logger) { PausesFirst = true, LogFailure = Log.TickFailed };
         Task reconnected = _reconnected.Next;
-        while (!ct.IsCancellationRequested)
-        {
-            try
+        return loop.RunAsync(
+            async ct =>
             {
-                bool isUrgent = await _reconnected.WaitAsync(reconnected, Interval, ct);
+                bool isUrgent = reconnected.IsCompleted;
                 Task next = isUrgent ? _reconnected.Next : reconnected;
                 await store.RunAsync(work => SweepAsync(work, isUrgent ? TimeSpan.Zero : SendAgainAfter), ct);
                 reconnected = next;
-                outage.Succeeded();
-            }
-            catch (OperationCanceledException) when (ct.IsCancellationRequested)
+            },
+            async ct =>
             {
-                return;
-            }
-            catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
-            {
-                outage.Failed(failure).TickFailed(failure.Message);
-                await Task.Delay(reconnected.IsCompleted ? RetryPause : TimeSpan.Zero, time, ct)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
+                await Task.Delay(loop.Failure is not null && reconnected.IsCompleted ? RetryPause : TimeSpan.Zero, time, ct);
+                await _reconnected.WaitAsync(reconnected, Interval, ct);
+            },
+            stop);
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);

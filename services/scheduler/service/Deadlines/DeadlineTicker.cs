@@ -1,11 +1,9 @@
-using System.Data.Common;
 using System.Diagnostics;
 using Quorate.Contracts;
-using Quorate.Hosting.Database;
-using Quorate.Hosting.Logging;
 using Quorate.Hosting.Processes;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry.Tracing;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Workflows;
 using Quorate.Scheduler.Service.Evaluation;
@@ -31,35 +29,31 @@ internal sealed class DeadlineTicker(
     /// <summary>Services whose deadline could not be looked at, so that it is said once and not at every tick.</summary>
     private HashSet<ServiceName> _skipped = [];
 
-    public async Task RunAsync(CancellationToken ct)
+    /// <summary>Completes when this replica sets a deadline. Null unless the last check found no pending operation.</summary>
+    private Task? _idleUntil;
+
+    public Task RunAsync(CancellationToken ct) => new PeriodicLoop("Checking operation deadlines", time, logger)
     {
-        OutageLog outage = new(logger, "Checking operation deadlines", time);
-        while (!ct.IsCancellationRequested)
-        {
-            try
-            {
-                using IDisposable? round = LoopWatchdog.Watch("the check of deadlines", timing.Sweep * LoopWatchdog.LeasesPerRound);
-                await Task.Delay(timing.Tick, time, ct);
-                Task deadlineSet = progress.DeadlineSet.Next;
-                bool isPending = await store.RunAsync(TickAsync, ct);
-                outage.Succeeded();
-                if (!isPending)
-                {
-                    await progress.DeadlineSet.WaitAsync(deadlineSet, timing.Sweep, ct);
-                }
-            }
-            catch (OperationCanceledException) when (ct.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException or SagaConflictException)
-            {
-                outage.Failed(failure).TickFailed(failure.Message);
-            }
-        }
-    }
+        PausesFirst = true,
+        WatchdogAllowance = () => timing.Sweep * LoopWatchdog.LeasesPerRound,
+        IsOutage = static failure => PeriodicLoop.IsDatabaseOutage(failure) || failure is SagaConflictException,
+        LogFailure = Log.TickFailed,
+    }.RunAsync(CheckAsync, PauseAsync, ct);
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    private async Task CheckAsync(CancellationToken ct)
+    {
+        Task deadlineSet = progress.DeadlineSet.Next;
+        _idleUntil = null;
+        _idleUntil = await store.RunAsync(TickAsync, ct) ? null : deadlineSet;
+    }
+
+    private async Task PauseAsync(CancellationToken ct)
+    {
+        await (_idleUntil is null ? Task.CompletedTask : progress.DeadlineSet.WaitAsync(_idleUntil, timing.Sweep, ct));
+        await Task.Delay(timing.Tick, time, ct);
+    }
 
     /// <returns>False if no operation is pending.</returns>
     private async Task<bool> TickAsync(ISchedulerTransaction work)

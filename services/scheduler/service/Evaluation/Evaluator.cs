@@ -9,6 +9,7 @@ using Quorate.Hosting.Logging;
 using Quorate.Hosting.Processes;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry.Tracing;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Service.Sagas;
@@ -36,6 +37,7 @@ internal sealed class Evaluator(
     private const int VerificationsMax = 10;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly EvaluationRequest Everything = new([], IsMembershipNew: true, IsSweep: true);
 
     /// <summary>While moves wait for their turn, sweeps are at least this far apart, and take at most a third of the time.</summary>
     private static readonly TimeSpan TurnPauseMin = TimeSpan.FromMilliseconds(250);
@@ -50,49 +52,51 @@ internal sealed class Evaluator(
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
+    /// <remarks>After an outage the same request is tried again. A sweep would also find its work in the rows.</remarks>
     public async Task RunAsync(CancellationToken stoppingToken)
     {
-        EvaluationRequest carried = new([], IsMembershipNew: true, IsSweep: true);
+        PeriodicLoop loop = new("Service placement", time, logger) { IsOutage = IsOutage, LogFailure = Log.EvaluationFailed };
+        EvaluationRequest request = Everything;
         long swept = time.GetTimestamp();
-        (TimeSpan pause, TimeSpan turnPause) = (RetryPause, TurnPauseMin);
-        OutageLog outage = new(logger, "Service placement", time);
+        (TimeSpan defectPause, TimeSpan turnPause) = (RetryPause, TurnPauseMin);
         while (!stoppingToken.IsCancellationRequested)
         {
             try
             {
-                long began = time.GetTimestamp();
-                await EvaluateAsync(carried, stoppingToken);
-                outage.Succeeded();
-                pause = RetryPause;
-                (swept, turnPause) =
-                    carried.IsSweep ? (time.GetTimestamp(), TurnPauseMin + (2 * time.GetElapsedTime(began))) : (swept, turnPause);
-                TimeSpan interval = _hasWaitingMoves && turnPause < timing.Sweep ? turnPause : timing.Sweep;
-                carried = await signals.WaitAsync(interval - time.GetElapsedTime(swept), stoppingToken);
-            }
-            catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception failure) when (failure is DbException or TimeoutException or StaleLockTokenException
-                or SagaConflictException or RowUnreadableException or DatabaseForgetsException or OperationCanceledException)
-            {
-                // The rows still say what is to be done: the same request is tried again, and the sweep would find it too.
-                outage.Failed(failure).EvaluationFailed(failure.Message);
-                await Task.Delay(RetryPause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await loop.RunAsync(
+                    RoundAsync, ct => loop.Failure is null ? WaitAsync(ct) : Task.Delay(RetryPause, time, ct), stoppingToken);
             }
             catch (Exception failure)
             {
-                // An error of our own. Nothing was written, and every replica would meet it at every start: were they to end, nothing would be
-                // left to carry out what does not need the planner.
-                logger.EvaluationBroke(failure, pause);
+                // A defect. Nothing was written. Every replica would meet it at every start, and if they all exited, the work that does
+                // not need the planner would stop too.
+                logger.EvaluationBroke(failure, defectPause);
                 await failures.RaiseAsync(CatalogueMessage.DomainScoreInvalid, null, failure.Message, stoppingToken);
-                // What was asked for may be what cannot be planned; all there is to do is found without it.
-                carried = new EvaluationRequest([], IsMembershipNew: true, IsSweep: true);
-                await Task.Delay(pause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                pause = pause * 2 < timing.Sweep ? pause * 2 : timing.Sweep;
+                // The request itself may be the cause, and a sweep finds all work without it.
+                request = Everything;
+                await Task.Delay(defectPause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                defectPause = defectPause * 2 < timing.Sweep ? defectPause * 2 : timing.Sweep;
             }
         }
+
+        async Task RoundAsync(CancellationToken ct)
+        {
+            long began = time.GetTimestamp();
+            await EvaluateAsync(request, ct);
+            defectPause = RetryPause;
+            (swept, turnPause) =
+                request.IsSweep ? (time.GetTimestamp(), TurnPauseMin + (2 * time.GetElapsedTime(began))) : (swept, turnPause);
+        }
+
+        async Task WaitAsync(CancellationToken ct)
+        {
+            TimeSpan interval = _hasWaitingMoves && turnPause < timing.Sweep ? turnPause : timing.Sweep;
+            request = await signals.WaitAsync(interval - time.GetElapsedTime(swept), ct);
+        }
     }
+
+    private static bool IsOutage(Exception failure) => PeriodicLoop.IsDatabaseOutage(failure)
+        || failure is StaleLockTokenException or SagaConflictException or RowUnreadableException or OperationCanceledException;
 
     private async Task EvaluateAsync(EvaluationRequest request, CancellationToken ct)
     {
@@ -229,7 +233,7 @@ internal sealed class Evaluator(
         Dictionary<ServiceName, Exception> leftOut = [];
         foreach (PlacementEvent cause in input.Causes(request))
         {
-            PlacementPlan together = SturdyPlanner.Plan(situation with { Earlier = plans }, cause);
+            PlacementPlan together = FaultIsolatingPlanner.Plan(situation with { Earlier = plans }, cause);
             foreach (ServicePlan plan in together.Services)
             {
                 plans.TryAdd(plan.Service, plan);

@@ -3,12 +3,13 @@ using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Service.Redundancy;
 using Quorate.Scheduler.Service.Status;
+using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Findings;
 
@@ -31,26 +32,13 @@ internal sealed class FindingMonitor(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        OutageLog outage = new(logger, "Recording findings", time);
-        using PeriodicTimer timer = new(RedundancyMonitor.Round, time);
-        while (!stoppingToken.IsCancellationRequested)
+        await new PeriodicLoop("Recording findings", time, logger)
         {
-            try
-            {
-                await timer.WaitForNextTickAsync(stoppingToken);
-                await (await TryFollowAsync(stoppingToken) ? Task.CompletedTask : RecordAsync(stoppingToken));
-                outage.Succeeded();
-            }
-            catch (Exception failure) when (failure is not InvariantViolation)
-            {
-                // A failure to report problems must not stop the scheduler.
-                if (!stoppingToken.IsCancellationRequested)
-                {
-                    outage.Failed(failure).FindingsNotRecorded(failure.Message);
-                }
-            }
-        }
-
+            PausesFirst = true,
+            IsOutage = static failure => failure is not InvariantViolation, // A failure to report problems must not stop the scheduler.
+            LogFailure = RedundancyLog.FindingsNotRecorded,
+        }.EveryAsync(
+            RedundancyMonitor.Round, async ct => await (await TryFollowAsync(ct) ? Task.CompletedTask : RecordAsync(ct)), stoppingToken);
         await examinations.EndAsync();
     }
 
@@ -67,7 +55,7 @@ internal sealed class FindingMonitor(
                 return false;
             }
 
-            _problems = FindingStore.Parse<FindingView[]>(await FindingStore.ReadAsync(connection, FindingStore.Current, ct)) ?? [];
+            _problems = SchedulerJson.TryParse<FindingView[]>(await FindingStore.ReadAsync(connection, FindingStore.Current, ct)) ?? [];
             _changes = FindingChanges.None;
             return true;
         }
@@ -82,14 +70,14 @@ internal sealed class FindingMonitor(
         ClusterView cluster = await status.ReadAsync(checksBrokers: false, ct);
         _problems = [.. (cluster.Findings ?? []).Where(Severity.IsProblem)];
         Dictionary<string, string> stored = await store.ReadAllAsync(ct);
-        if (FindingStore.Parse<FindingView[]>(stored.GetValueOrDefault(FindingStore.Current))?.SequenceEqual(_problems) != true)
+        if (SchedulerJson.TryParse<FindingView[]>(stored.GetValueOrDefault(FindingStore.Current))?.SequenceEqual(_problems) != true)
         {
             await store.WriteAsync(FindingStore.Current, _problems, ct);
         }
 
         string alerted = stored.GetValueOrDefault(FindingStore.Alerted, "[]");
-        _changes = _changes.After(cluster, FindingStore.Parse<FindingView[]>(alerted) ?? []);
+        _changes = _changes.After(cluster, SchedulerJson.TryParse<FindingView[]>(alerted) ?? []);
         await (_changes.Events.IsEmpty ? Task.CompletedTask : store.RecordAsync(_changes, alerted, ct));
-        await examinations.StepAsync(cluster, FindingStore.Parse<Examination>(stored.GetValueOrDefault(FindingStore.Examined)), ct);
+        await examinations.StepAsync(cluster, SchedulerJson.TryParse<Examination>(stored.GetValueOrDefault(FindingStore.Examined)), ct);
     }
 }

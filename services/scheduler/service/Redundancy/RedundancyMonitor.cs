@@ -4,6 +4,7 @@ using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Core.Redundancy;
 
 namespace Quorate.Scheduler.Service.Redundancy;
@@ -23,6 +24,7 @@ internal sealed class RedundancyMonitor(
     private volatile IReadOnlyList<ProblemView> _observed = [];
     private volatile string? _failure;
     private ProblemChanges _changes = ProblemChanges.None;
+    private Task _exchange = Task.CompletedTask;
 
     /// <summary>Why the last exchange with the database failed; null if it succeeded.</summary>
     public string? DatabaseFailure => _failure;
@@ -37,29 +39,21 @@ internal sealed class RedundancyMonitor(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using PeriodicTimer timer = new(Round, time);
-        Task exchange = Task.CompletedTask;
-        try
+        await new PeriodicLoop(time).EveryAsync(Round, ReadAsync, stoppingToken);
+        await _exchange.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task ReadAsync(CancellationToken ct)
+    {
+        _server = checks.Complete(file.Read());
+        if (!_exchange.IsCompleted)
         {
-            do
-            {
-                _server = checks.Complete(file.Read());
-                if (exchange.IsCompleted)
-                {
-                    await exchange;
-                    exchange = TryExchangeAsync(_server, stoppingToken);
-                }
-                else
-                {
-                    _failure ??= "it does not respond";
-                }
-            }
-            while (await timer.WaitForNextTickAsync(stoppingToken));
+            _failure ??= "it does not respond";
+            return;
         }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            await exchange.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+
+        await _exchange;
+        _exchange = TryExchangeAsync(_server, ct);
     }
 
     private async Task TryExchangeAsync(ServerReport? server, CancellationToken ct)

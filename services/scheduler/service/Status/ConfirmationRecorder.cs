@@ -2,6 +2,7 @@ using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Service.Health;
 
 namespace Quorate.Scheduler.Service.Status;
@@ -18,6 +19,7 @@ internal sealed class ConfirmationRecorder(
     private readonly OutageLog _outage = new(logger, "Recording the confirmed cluster state", time);
     private volatile Confirmation? _stored;
     private TimeSpan _cleanAt;
+    private bool _wasStale;
 
     /// <summary>Time since the newest confirmation that this scheduler stored; null before the first.</summary>
     public TimeSpan? Age => reports.Now - _stored?.At;
@@ -26,35 +28,26 @@ internal sealed class ConfirmationRecorder(
     public Freshness Freshness =>
         _stored is not { } stored ? Freshness.Unknown : reports.Now <= stored.ExpiresAt ? Freshness.Fresh : Freshness.Stale;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop(time) { PausesFirst = true }.EveryAsync(timing.Tick, CheckAsync, stoppingToken);
+
+    private async Task CheckAsync(CancellationToken ct)
     {
-        using PeriodicTimer timer = new(timing.Tick, time);
-        bool wasStale = false;
-        try
+        if (reports.Newest is { } newest && (_stored is not { } last || newest.At - last.At >= last.ValidFor / WritesPerValidityMax))
         {
-            while (await timer.WaitForNextTickAsync(stoppingToken))
-            {
-                if (reports.Newest is { } newest
-                    && (_stored is not { } last || newest.At - last.At >= last.ValidFor / WritesPerValidityMax))
-                {
-                    await RecordAsync(newest, stoppingToken);
-                }
-                bool isStale = Freshness == Freshness.Stale;
-                if (isStale && !wasStale)
-                {
-                    logger.StatusStale();
-                }
-                else if (wasStale && !isStale)
-                {
-                    logger.StatusFresh();
-                }
-                wasStale = isStale;
-            }
+            await RecordAsync(newest, ct);
         }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+
+        bool isStale = Freshness == Freshness.Stale;
+        if (isStale && !_wasStale)
         {
-            // The host is stopping.
+            logger.StatusStale();
         }
+        else if (_wasStale && !isStale)
+        {
+            logger.StatusFresh();
+        }
+        _wasStale = isStale;
     }
 
     private async Task RecordAsync(Confirmation confirmation, CancellationToken ct)

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Quorate.Hosting.Access;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Scheduler.Service.Tokens;
 
@@ -43,14 +44,8 @@ internal sealed class SharedTokens(UnitOfWorkFactory units, ApiAccess access) : 
         }
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using PeriodicTimer timer = new(IdleInterval, Clock);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-        {
-            await RefreshAsync();
-        }
-    }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop(Clock) { PausesFirst = true }.EveryAsync(IdleInterval, _ => RefreshAsync(), stoppingToken);
 
     /// <summary>One query runs at a time, and nobody waits for one that is overdue.</summary>
     private Task RefreshAsync()

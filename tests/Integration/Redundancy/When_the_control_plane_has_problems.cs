@@ -67,7 +67,7 @@ public sealed class When_the_control_plane_has_problems(RealEngines engines) : I
     }
 
     [Fact]
-    public async Task An_older_scheduler_that_skips_the_event_does_not_lose_the_alert()
+    public async Task Its_alerts_have_their_own_cursor()
     {
         await using WebhookReceiver receiver = await WebhookReceiver.StartAsync();
         await using SchedulerCluster cluster = await StartAsync(null, receiver);

@@ -7,20 +7,20 @@ internal static class ReplicaReports
 {
     private static readonly ReplicaStatus WithoutDatabase = new() { TtlMilliseconds = 600_000, Extensions = [] };
 
-    public static ArbiterSeen Legacy(string replica, long sequence) => new()
+    public static ArbiterSeen WithoutStatus(string replica) => new()
     {
         Replica = replica,
         Era = 1,
-        Sequence = sequence,
+        Sequence = 1,
         Generation = 1,
-        Stored = new ArbiterPoint { Era = 1, Sequence = sequence, Generation = 1 },
+        Stored = new ArbiterPoint { Era = 1, Sequence = 1, Generation = 1 },
     };
 
     public static ArbiterSeen Current(string replica) =>
-        Legacy(replica, 1) with { Status = WithoutDatabase with { DatabaseAgeMilliseconds = 0 } };
+        WithoutStatus(replica) with { Status = WithoutDatabase with { DatabaseAgeMilliseconds = 0 } };
 
     /// <summary>One of the two votes that extend the lease of n1, valid for 8 s.</summary>
-    public static ArbiterSeen Extending(string replica) => Legacy(replica, 1) with
+    public static ArbiterSeen Extending(string replica) => WithoutStatus(replica) with
     {
         Status = WithoutDatabase with
         {

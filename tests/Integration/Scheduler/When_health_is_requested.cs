@@ -86,12 +86,12 @@ public sealed class When_health_is_requested(RealEngines servers) : IClassFixtur
             "the verdict is withdrawn", async () => (await SqlAsync(cluster, "web")).EndsWith("unreadable", StringComparison.Ordinal));
     }
 
-    /// <summary>An older scheduler raises the version or generation, and leaves the verdict as it was.</summary>
+    /// <summary>A restore raises the version and leaves the verdict as it was. A row of an early release has none.</summary>
     [Theory]
     [InlineData("UPDATE scheduler_service SET version = version + 1")]
     [InlineData("UPDATE scheduler_service SET verdict = NULL, verdict_version = NULL")]
     [InlineData("UPDATE scheduler_membership SET verdicts_generation = generation - 1")]
-    public async Task What_an_older_scheduler_wrote_is_unknown_in_SQL_until_the_next_confirmation(string statement)
+    public async Task An_outdated_verdict_is_unknown_in_SQL_until_the_next_confirmation(string statement)
     {
         await using SchedulerCluster cluster = await StartAsync(servers);
 

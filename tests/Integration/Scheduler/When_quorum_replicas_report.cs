@@ -15,21 +15,25 @@ public sealed class When_quorum_replicas_report
 
     public When_quorum_replicas_report() => _reports = new QuorumReports(new SchedulerTiming(() => Ttl), _time);
 
-    [Theory]
-    [InlineData(1, true, "up")]
-    [InlineData(0, false, "degraded")]
-    public void An_older_replica_confirms_only_while_its_position_moves(int step, bool isConfirmed, string state)
+    [Fact]
+    public void The_response_to_a_request_confirms_until_it_expires()
     {
-        _reports.Add(ReplicaReports.Legacy("q1", 0) with { Look = "startup" });
-        Assert.NotNull(_reports.Newest);
+        _reports.Add(ReplicaReports.WithoutStatus("q1") with { Look = "startup" });
+        Assert.Equal((true, "up"), (_reports.Newest is not null, Assert.Single(_reports.Replicas()).State));
 
-        for (int report = 1; report <= 4; report++)
-        {
-            _reports.Add(ReplicaReports.Legacy("q1", report * step));
-            _time.Advance(Ttl * 1.1);
-        }
+        _time.Advance(Ttl * 3);
+        Assert.Equal((false, "unknown"), (_reports.Newest is not null, Assert.Single(_reports.Replicas()).State));
+    }
 
-        Assert.Equal((isConfirmed, state), (_reports.Newest is not null, Assert.Single(_reports.Replicas()).State));
+    [Fact]
+    public void Nothing_without_a_status_replaces_a_periodic_report()
+    {
+        _reports.Add(ReplicaReports.Extending("q1"));
+
+        _reports.Add(ReplicaReports.WithoutStatus("q1") with { Look = "startup" });
+        _reports.Add(ReplicaReports.WithoutStatus("q2"));
+
+        Assert.Equal((false, "degraded"), (_reports.Newest is not null, Assert.Single(_reports.Replicas()).State));
     }
 
     [Fact]

@@ -5,10 +5,7 @@ using Quorate.Scheduler.Core.Redundancy;
 namespace Quorate.Scheduler.Service.Alerts;
 
 /// <summary>A part of the event log that has its own cursor for each target.</summary>
-/// <remarks>
-/// An older scheduler moves the main cursor past events of a kind that it does not know. With a cursor of their own, the
-/// alerts about problems and findings are not lost during an upgrade.
-/// </remarks>
+/// <remarks>The cursors are stored and shared with schedulers of 0.5.0. Merging them would repeat or lose alerts.</remarks>
 internal sealed record AlertFeed(string Cursor, string? Kind)
 {
     /// <summary>The feeds of a target. A colon cannot be part of a target's name.</summary>

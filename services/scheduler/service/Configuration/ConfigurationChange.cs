@@ -237,12 +237,8 @@ internal sealed class ConfigurationChange(
         {
             return $"config_version {offered.Version} must be greater than the active version {current.Version}";
         }
-        if (await OlderSchedulers.ObjectionAsync(work, current, offered, ct) is { } outdated)
-        {
-            return outdated;
-        }
         MembershipChanged? membership = await MembershipStore.NewestAsync(work, ct);
-        (int votes, int needed, _) = VoteCount.Of(offered, membership?.Nodes ?? [], VoteCount.UsesTieBreaker(current, membership));
+        (int votes, int needed, _) = VoteCount.Of(offered, membership?.Nodes ?? []);
         if (membership is { IsQuorate: true } && votes < needed)
         {
             return $"the nodes that are online would have {votes} of {needed} votes needed, so all services would stop; "
@@ -256,13 +252,14 @@ internal sealed class ConfigurationChange(
                 return $"cannot remove {gone} while it is {state}: "
                     + (member.State == NodeState.Online ? "stop its executor first, which hands over its services" : "it has to be fenced first");
             }
-            if ((await ServiceStore.OnNodeAsync(work.Connection, work.Transaction, gone, static _ => { }, ct)) is [var holding, ..])
+            if (await ServiceStore.SelectAsync(work, ServiceStore.IsOnNode, new { node = gone.Value }, static _ => { }, ct)
+                is [var holding, ..])
             {
                 return $"cannot remove {gone} while {holding.Record.Name} may still run there: see quorate status";
             }
         }
         return offered.Services.All(service => service.MissingResources.IsEmpty) ? null
-            : (await ServiceStore.ReadAllAsync(work.Connection, work.Transaction, static _ => { }, ct))
+            : (await ServiceStore.ReadAllAsync(work, static _ => { }, ct))
                 .Select(stored => IncompleteServices.ObjectionTo(offered, current, stored.Record)).OfType<string>().FirstOrDefault();
     }
 

@@ -48,11 +48,6 @@ internal sealed class MembershipConsumer(
         work.Wait = before?.Generation >= message.Generation ? work.Wait : CommitWait.AfterRelease;
         if (before?.Generation >= message.Generation || !await MembershipStore.OfferAsync(work, message, cancellationToken))
         {
-            if (message.FenceWarnings is not null
-                || message.Nodes.Any(node => node is not { Problems: null, RecoveredAt: null, Losses: null, Boot: null }))
-            {
-                await MembershipStore.CompleteAsync(work, message, cancellationToken);
-            }
             return false;
         }
         if (behind is { } own)

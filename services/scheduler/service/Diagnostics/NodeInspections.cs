@@ -21,7 +21,7 @@ internal sealed class NodeInspections(
     private const int PollFirstMilliseconds = 20;
     private const int PollMaxMilliseconds = 250;
 
-    /// <summary>A query is resent after this many polls: an older scheduler may have consumed the response.</summary>
+    /// <summary>A query is resent after this many polls, because it or its response may be lost.</summary>
     private const int PollsPerSend = 7;
 
     private readonly ConcurrentDictionary<NodeName, Incarnation> _registered = new();
@@ -29,7 +29,7 @@ internal sealed class NodeInspections(
 
     public static string NewId() => Guid.NewGuid().ToString("N");
 
-    /// <summary>The response; null if the node is offline, is of an older release, or does not respond in time.</summary>
+    /// <summary>The response; null if the node is offline, has sent no inventory yet, or does not respond in time.</summary>
     public async Task<NodeInspection?> AskAsync(NodeView node, InspectNode query, TimeSpan timeout, CancellationToken ct)
     {
         if (node is not { State: NodeState.Online, Incarnation: { } incarnation } || await ReadAsync(

@@ -71,9 +71,7 @@ internal sealed class ServiceDiagnostics(
             Resources = configuration.Current.FindService(name) is { } definition
                 ? [.. ResourceTree.Of(definition.Tree, states ?? [], isStopped ? "stopped" : "unknown", failures, counts)]
                 : [],
-            Warning = host is not null && states is null
-                ? $"Resource states are unknown: {host} does not respond or runs an older release."
-                : null,
+            Warning = host is not null && states is null ? $"Resource states are unknown: {host} does not respond." : null,
         };
     }
 

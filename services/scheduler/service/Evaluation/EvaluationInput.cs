@@ -55,7 +55,7 @@ internal sealed record EvaluationInput(
             return null;
         }
         MembershipChanged? evaluated = await MembershipStore.EvaluatedAsync(work, ct);
-        IReadOnlyList<StoredService> services = await ServiceStore.ReadAllAsync(work.Connection, work.Transaction, unreadable, ct);
+        IReadOnlyList<StoredService> services = await ServiceStore.ReadAllAsync(work, unreadable, ct);
         ClusterConfiguration current = await configuration(work, ct);
         return new EvaluationInput(
             newest, evaluated, [.. services], current, await differences.FindAsync(work, current, services.Select(service => service.Record), ct))
@@ -127,7 +127,7 @@ internal sealed record EvaluationInput(
         }
     }
 
-    /// <summary>The running services that an older scheduler wrote last. Any plan records their rules for the next edit.</summary>
+    /// <summary>The running services whose rows are from before 0.3.0. Any plan records their rules for the next edit.</summary>
     private ImmutableArray<ServiceName> WithoutRules() =>
         [.. Services.Where(row => row.Record is { State: ServiceState.Started, PlacedBy: null }).Select(row => row.Record.Name)];
 

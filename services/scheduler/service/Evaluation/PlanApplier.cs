@@ -65,9 +65,8 @@ internal sealed class PlanApplier(
 
     private static async Task<List<ServiceSaga>> LockUnchangedAsync(ISchedulerTransaction work, IReadOnlyList<ServiceSaga> sagas)
     {
-        // Release 0.1.0 parks a service without raising its version.
-        HashSet<(ServiceName, long)> versions = [.. (await work.LockAsync(sagas.Select(saga => saga.Record.Name)))
-            .Where(row => row.Parked is null).Select(row => (row.Record.Name, row.Version))];
+        HashSet<(ServiceName, long)> versions =
+            [.. (await work.LockAsync(sagas.Select(saga => saga.Record.Name))).Select(row => (row.Record.Name, row.Version))];
         return [.. sagas.Where(saga => versions.Contains((saga.Record.Name, saga.Stored.Version)))];
     }
 

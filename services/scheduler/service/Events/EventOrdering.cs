@@ -4,7 +4,7 @@ namespace Quorate.Scheduler.Service.Events;
 /// <remarks>
 /// A deferred trigger sets <c>transaction_id</c> to the highest stored value plus one, under a lock that is held until the commit is
 /// visible. The server's own transaction ids are unsuitable: all databases share them, and a restore onto a new server resets them.
-/// Being a trigger, it also covers events written by replicas of an earlier release. SQLite has one writer and needs none of this.
+/// SQLite has one writer and needs none of this.
 /// </remarks>
 internal static class EventOrdering
 {

@@ -13,8 +13,8 @@ namespace Quorate.Scheduler.Service.Health;
 
 /// <summary>The verdicts of <see cref="HealthRules"/> as the SQL views read them.</summary>
 /// <remarks>
-/// The statement that writes a service or a membership also writes its verdict, with the version or generation that it describes. An older
-/// scheduler writes no verdict. The numbers then differ, and the view reports <c>unknown</c> until <see cref="CatchUpAsync"/> has run.
+/// The statement that writes a service or a membership also writes its verdict, with the version or generation that it describes. In a
+/// row from an early release or a restore the numbers differ, and the view reports <c>unknown</c> until <see cref="CatchUpAsync"/> has run.
 /// </remarks>
 internal static class StoredVerdicts
 {
@@ -72,7 +72,7 @@ internal static class StoredVerdicts
         return Json(hosts);
     }
 
-    /// <summary>Adds the verdicts that an older scheduler left out. It writes nothing otherwise, and waits for no lock.</summary>
+    /// <summary>Adds the verdicts that are missing or outdated. It writes nothing otherwise, and waits for no lock.</summary>
     public static async Task CatchUpAsync(IDatabase database, DbConnection connection, CancellationToken ct)
     {
         if (!database.Dialect.IsPostgreSql)

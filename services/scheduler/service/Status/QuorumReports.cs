@@ -13,8 +13,8 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
 
     private const int ReplicasMax = 32;
 
-    /// <summary>A replica that sends no <see cref="ReplicaStatus"/> reports only once per ttl. One report may be lost.</summary>
-    private const double LegacyValidTtls = 2.5;
+    /// <summary>How long the response to a request is valid. It has no <see cref="ReplicaStatus"/> that names the ttl.</summary>
+    private const double ResponseValidSweeps = 2.5;
 
     private static readonly TimeSpan ValidMin = TimeSpan.FromSeconds(5);
 
@@ -43,9 +43,9 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
         lock (_lock)
         {
             Report? previous = _reports.GetValueOrDefault(message.Replica);
-            if (message.Look is { Length: > 0 } && previous?.Message.Status is not null)
+            if (message.Status is null && (message.Look is not { Length: > 0 } || previous?.Message.Status is not null))
             {
-                // The response to a request has no status, and must not replace a periodic report.
+                // Without a status, only the response to a request counts, and only until the replica's first periodic report.
                 return;
             }
             _confirmingSince = Newest is null ? Now : _confirmingSince;
@@ -100,21 +100,13 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
     {
         TimeSpan now = Now;
         TimeSpan period =
-            message.Status is null ? timing.Sweep * LegacyValidTtls : TimeSpan.FromMilliseconds(message.Status.TtlMilliseconds);
+            message.Status is null ? timing.Sweep * ResponseValidSweeps : TimeSpan.FromMilliseconds(message.Status.TtlMilliseconds);
         TimeSpan validFor = period > ValidMin ? period : ValidMin;
-        long? age = message switch
-        {
-            { Status: { } status } => status.DatabaseAgeMilliseconds,
-            { Look.Length: > 0 } => 0,
-            // An older replica repeats its last position while it has no database. Only a position that moved is evidence.
-            _ => previous is not null && previous.Message.Stored != message.Stored ? 0 : null,
-        };
+        long? age = message.Status is { } status ? status.DatabaseAgeMilliseconds : 0;
         Confirmation? confirmation = message is { IsTrusted: true, Stored.Generation: > 0 } && age is { } milliseconds
             ? new Confirmation(message.Stored.Generation, now - TimeSpan.FromMilliseconds(milliseconds), validFor)
             : null;
-        // Two reports in quick succession may have the same position, and a first report has nothing to be compared with.
-        bool isInconclusive = message.Status is null && (previous is null || now - previous.At < timing.Sweep / 2);
-        return new Report(message, now, validFor, age is null && !isInconclusive, confirmation ?? previous?.Confirmation);
+        return new Report(message, now, validFor, LacksDatabase: age is null, confirmation ?? previous?.Confirmation);
     }
 
     private ComponentView View(Report report)

@@ -22,16 +22,6 @@ internal static class MembershipStore
     public static async Task<bool> OfferAsync(UnitOfWork uow, MembershipChanged membership, CancellationToken ct) =>
         await WriteAsync(uow, Newest, membership, ct);
 
-    /// <summary>Restores the fields that an older process dropped from the stored generation: the longest copy is complete.</summary>
-    public static Task CompleteAsync(UnitOfWork uow, MembershipChanged membership, CancellationToken ct) =>
-        uow.Connection.ExecuteAsync(new CommandDefinition(
-            """
-            UPDATE scheduler_membership SET document = @document
-            WHERE id = @id AND generation = @generation AND length(document) < length(@document)
-            """,
-            new { id = Newest, generation = membership.Generation, document = JsonSerializer.Serialize(membership, SchedulerJson.Options) },
-            uow.Transaction, cancellationToken: ct));
-
     /// <summary>The newest membership; null before quorum spoke.</summary>
     public static Task<MembershipChanged?> NewestAsync(UnitOfWork uow, CancellationToken ct) =>
         ReadAsync(uow.Connection, uow.Transaction, Newest, ct);

@@ -178,7 +178,7 @@ internal static class SchedulerSchema
         "ALTER TABLE scheduler_configuration ADD COLUMN author TEXT",
         "CREATE TABLE scheduler_attributes (id INTEGER PRIMARY KEY, document TEXT)",
         "INSERT INTO scheduler_attributes (id, document) VALUES (1, NULL)",
-        // A copy of confirmed_at that 0.2.0 does not write: see OlderSchedulers.
+        // A copy of confirmed_at. Release 0.5.0 takes a row in which the two differ for that of a scheduler of 0.2.0.
         "ALTER TABLE scheduler_confirmation ADD COLUMN knows_clones_at BIGINT",
         "ALTER TABLE scheduler_operation ADD COLUMN parent TEXT",
         "CREATE INDEX scheduler_operation_parent ON scheduler_operation (parent) WHERE parent IS NOT NULL",

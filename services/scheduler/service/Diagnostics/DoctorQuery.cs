@@ -44,7 +44,7 @@ internal sealed class DoctorQuery(
         NodeEvidence[] losses = await SimulateAsync(cluster, ct);
         TimeSpan duration = time.GetElapsedTime(began);
         // An operator may have run doctor meanwhile.
-        stored = FindingStore.Parse<Examination>((await store.ReadAllAsync(ct)).GetValueOrDefault(FindingStore.Examined)) ?? stored;
+        stored = SchedulerJson.TryParse<Examination>((await store.ReadAllAsync(ct)).GetValueOrDefault(FindingStore.Examined)) ?? stored;
         NodeEvidence[] evidence = [.. losses.Select(one => one with { Inspection = stored.Nodes.GetValueOrDefault(one.Node.Name.Value) })];
         IEnumerable<FindingView> findings = stored.Findings.Where(finding => finding.Check != Examination.NodeLoss).Concat(
             Doctor.OfEvidence(configuration.Current, cluster, evidence, stored.Devices).Where(one => one.Check == Examination.NodeLoss));

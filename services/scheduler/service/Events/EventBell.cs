@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Net.Sockets;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
+using Quorate.Scheduler.Service.Evaluation;
 
 namespace Quorate.Scheduler.Service.Events;
 
@@ -11,10 +12,13 @@ internal sealed class EventBell(IDatabase database, TimeProvider time, ILogger<E
     private static readonly TimeSpan ListenAgainAfter = TimeSpan.FromSeconds(2);
 
     private readonly OutageLog _outage = new(logger, "Receiving database notifications", time);
-    private TaskCompletionSource _next = New();
+    private readonly Wakeup _wakeup = new(time, Wakeup.OnThreadPool);
 
     /// <summary>Ends when it rings next. Take it before you look, so that nothing comes in between.</summary>
-    public Task Next => Volatile.Read(ref _next).Task;
+    public Task Next => _wakeup.Next;
+
+    /// <inheritdoc cref="Wakeup.WaitAsync"/>
+    public Task<bool> WaitAsync(Task next, TimeSpan timeout, CancellationToken ct) => _wakeup.WaitAsync(next, timeout, ct);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -39,8 +43,6 @@ internal sealed class EventBell(IDatabase database, TimeProvider time, ILogger<E
     private void Ring()
     {
         _outage.Succeeded();
-        Interlocked.Exchange(ref _next, New()).TrySetResult();
+        _wakeup.Raise();
     }
-
-    private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

@@ -65,7 +65,7 @@ internal sealed class EventStream(IDatabase database, EventBell bell, TimeProvid
                     yield return new SseItem<EventView?>(told, told.Kind) { EventId = told.Id };
                 }
 
-                if (page.Count == 0 && !await RangAsync(next, AliveEvery, ct))
+                if (page.Count == 0 && !await bell.WaitAsync(next, AliveEvery, ct))
                 {
                     yield return AliveAt(position);
                 }
@@ -108,16 +108,6 @@ internal sealed class EventStream(IDatabase database, EventBell bell, TimeProvid
         {
             return null;
         }
-    }
-
-    /// <returns>False when the pause went by in silence.</returns>
-    private async Task<bool> RangAsync(Task next, TimeSpan pause, CancellationToken ct)
-    {
-        using CancellationTokenSource isOver = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        Task first = await Task.WhenAny(next, Task.Delay(pause, time, isOver.Token));
-        await isOver.CancelAsync();
-        ct.ThrowIfCancellationRequested();
-        return first == next;
     }
 
     private static SseItem<EventView?> AliveAt(EventPosition position) => new(null, Alive) { EventId = position.ToString() };

@@ -21,19 +21,6 @@ internal sealed class FindingStore(IDatabase database, UnitOfWorkFactory units, 
         ON CONFLICT (part) DO UPDATE SET document = excluded.document
         """;
 
-    /// <summary>A damaged document counts as missing, and is replaced.</summary>
-    public static T? Parse<T>(string? document) where T : class
-    {
-        try
-        {
-            return document is null ? null : JsonSerializer.Deserialize<T>(document, SchedulerJson.Options);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
     public static Task<string?> ReadAsync(DbConnection connection, string part, CancellationToken ct) =>
         connection.ExecuteScalarAsync<string>(
             new CommandDefinition("SELECT document FROM scheduler_finding WHERE part = @part", new { part }, cancellationToken: ct));

@@ -44,10 +44,11 @@ internal sealed class ReportStore
             [.. rows.Where(row => row.Renewal == 0).Select(row => Parse<ProblemView>(row.Document))]);
     }
 
+    /// <summary>A damaged report is left out, so that it does not fail the status. The next exchange logs it.</summary>
     public static async Task<SchedulerReport[]> ReadAsync(DbConnection connection, CancellationToken ct) =>
     [
         .. (await connection.QueryAsync<string>(new CommandDefinition("SELECT document FROM scheduler_report", cancellationToken: ct)))
-            .Select(TryParse).OfType<SchedulerReport>(),
+            .Select(SchedulerJson.TryParse<SchedulerReport>).OfType<SchedulerReport>(),
     ];
 
     /// <summary>Deletes a report unless it was renewed meanwhile.</summary>
@@ -55,19 +56,6 @@ internal sealed class ReportStore
         connection.ExecuteAsync(new CommandDefinition(
             "DELETE FROM scheduler_report WHERE scheduler = @scheduler AND renewal = @renewal",
             new { scheduler, renewal }, cancellationToken: ct));
-
-    /// <summary>A damaged report must not fail the status. The next exchange logs it.</summary>
-    private static SchedulerReport? TryParse(string document)
-    {
-        try
-        {
-            return Parse<SchedulerReport>(document);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
 
     private static T Parse<T>(string document) =>
         JsonSerializer.Deserialize<T>(document, SchedulerJson.Options) ?? throw new JsonException("a stored report is null");

@@ -10,6 +10,7 @@ using Quorate.Scheduler.Core.Redundancy;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Findings;
 using Quorate.Scheduler.Service.Redundancy;
+using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Status;
 
@@ -109,7 +110,7 @@ internal sealed class StatusQuery(
         IReadOnlyList<(string, bool)> standbys = database.Dialect.IsPostgreSql ? await DatabaseFacts.StandbysAsync(connection, ct) : [];
         return new Stored(cluster, await confirmations.ReadSchedulersAsync(connection, ct), standbys, Failure: null)
         {
-            Examination = FindingStore.Parse<Examination>(await FindingStore.ReadAsync(connection, FindingStore.Examined, ct)),
+            Examination = SchedulerJson.TryParse<Examination>(await FindingStore.ReadAsync(connection, FindingStore.Examined, ct)),
             Reports = await ReportStore.ReadAsync(connection, ct),
         };
     }

@@ -28,30 +28,8 @@ internal sealed class HistoryCleaning(IDatabase database, TimeProvider time, ILo
                 SELECT request_id FROM scheduler_operation WHERE state = 'answered' AND answered_at < @before ORDER BY answered_at LIMIT @BatchMax)
             """,
             new { before = (now - AnswerRetention).ToUnixTimeMilliseconds(), BatchMax }, cancellationToken: ct));
-        foreach (string service in await connection.QueryAsync<string>(new CommandDefinition(
-            "SELECT service FROM scheduler_history GROUP BY service HAVING COUNT(*) > @TransitionsMax ORDER BY service", new { TransitionsMax }, cancellationToken: ct)))
-        {
-            removed += await connection.ExecuteAsync(new CommandDefinition(
-                """
-                DELETE FROM scheduler_history WHERE id IN (
-                    SELECT id FROM scheduler_history WHERE service = @service AND id <=
-                        (SELECT id FROM scheduler_history WHERE service = @service ORDER BY id DESC LIMIT 1 OFFSET @TransitionsMax)
-                    ORDER BY id LIMIT @BatchMax)
-                """,
-                new { service, TransitionsMax, BatchMax }, cancellationToken: ct));
-        }
-        foreach (long number in await connection.QueryAsync<long>(new CommandDefinition(
-            "SELECT number FROM scheduler_message GROUP BY number HAVING COUNT(*) > @OccurrencesMax ORDER BY number", new { MessageStore.OccurrencesMax }, cancellationToken: ct)))
-        {
-            removed += await connection.ExecuteAsync(new CommandDefinition(
-                """
-                DELETE FROM scheduler_message WHERE id IN (
-                    SELECT id FROM scheduler_message WHERE number = @number AND id <=
-                        (SELECT id FROM scheduler_message WHERE number = @number ORDER BY id DESC LIMIT 1 OFFSET @OccurrencesMax)
-                    ORDER BY id LIMIT @BatchMax)
-                """,
-                new { number, MessageStore.OccurrencesMax, BatchMax }, cancellationToken: ct));
-        }
+        removed += await TrimGroupsAsync<string>(connection, "scheduler_history", "service", TransitionsMax, ct);
+        removed += await TrimGroupsAsync<long>(connection, "scheduler_message", "number", MessageStore.OccurrencesMax, ct);
         return removed + await connection.ExecuteAsync(new CommandDefinition(
             """
             DELETE FROM scheduler_event WHERE id IN (
@@ -65,4 +43,23 @@ internal sealed class HistoryCleaning(IDatabase database, TimeProvider time, ILo
 
     /// <inheritdoc/>
     protected override void TellFailure(string reason) => logger.CleaningFailed(reason);
+
+    /// <summary>Keeps the newest rows for each value of a column. Returns the number of rows removed.</summary>
+    private static async Task<int> TrimGroupsAsync<T>(DbConnection connection, string table, string column, int kept, CancellationToken ct)
+    {
+        int removed = 0;
+        foreach (T value in await connection.QueryAsync<T>(new CommandDefinition(
+            $"SELECT {column} FROM {table} GROUP BY {column} HAVING COUNT(*) > @kept ORDER BY 1", new { kept }, cancellationToken: ct)))
+        {
+            removed += await connection.ExecuteAsync(new CommandDefinition(
+                $"""
+                DELETE FROM {table} WHERE id IN (
+                    SELECT id FROM {table} WHERE {column} = @value AND id <=
+                        (SELECT id FROM {table} WHERE {column} = @value ORDER BY id DESC LIMIT 1 OFFSET @kept)
+                    ORDER BY id LIMIT @BatchMax)
+                """,
+                new { value, kept, BatchMax }, cancellationToken: ct));
+        }
+        return removed;
+    }
 }

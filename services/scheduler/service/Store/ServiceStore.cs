@@ -12,6 +12,9 @@ namespace Quorate.Scheduler.Service.Store;
 /// <summary>The rows of the services. The document is the record; the columns beside it serve queries.</summary>
 internal static class ServiceStore
 {
+    /// <summary>Selects the services that the node <c>@node</c> owns or may still run (rule S11).</summary>
+    public const string IsOnNode = "owner = @node OR held_on = @node";
+
     private const string Columns = "id, name, version, document, parked, trace";
 
     private const string Written = "id, name, state, owner, owner_incarnation, last_owner, epoch#, flags, restarts#, since#, reason, "
@@ -34,12 +37,8 @@ internal static class ServiceStore
             unreadable);
 
     /// <summary>Every row that can be read, unlocked, in the order of names; <paramref name="unreadable"/> hears of each of the others.</summary>
-    public static async Task<IReadOnlyList<StoredService>> ReadAllAsync(
-        DbConnection connection, DbTransaction? transaction, Action<RowUnreadableException> unreadable, CancellationToken ct) =>
-        Readable(
-            await connection.QueryAsync<Row>(new CommandDefinition(
-                $"SELECT {Columns} FROM scheduler_service", transaction: transaction, cancellationToken: ct)),
-            unreadable);
+    public static Task<IReadOnlyList<StoredService>> ReadAllAsync(
+        UnitOfWork uow, Action<RowUnreadableException> unreadable, CancellationToken ct) => SelectAsync(uow, "1 = 1", null, unreadable, ct);
 
     public static List<StoredService> Readable(IEnumerable<Row> rows, Action<RowUnreadableException> unreadable)
     {
@@ -64,15 +63,6 @@ internal static class ServiceStore
     public static async Task<StoredService?> ReadAsync(DbConnection connection, ServiceName name, CancellationToken ct) =>
         StoredService.From(await connection.QuerySingleOrDefaultAsync<Row>(new CommandDefinition(
             $"SELECT {Columns} FROM scheduler_service WHERE name = @name", new { name = name.Value }, cancellationToken: ct)));
-
-    /// <summary>The services that one node owns or may still run (rule S11), unlocked.</summary>
-    public static async Task<IReadOnlyList<StoredService>> OnNodeAsync(
-        DbConnection connection, DbTransaction? transaction, NodeName node, Action<RowUnreadableException> unreadable, CancellationToken ct) =>
-        Readable(
-            await connection.QueryAsync<Row>(new CommandDefinition(
-                $"SELECT {Columns} FROM scheduler_service WHERE owner = @node OR held_on = @node",
-                new { node = node.Value }, transaction, cancellationToken: ct)),
-            unreadable);
 
     /// <summary>Adds the rows of new services. Existing rows are left unchanged.</summary>
     public static Task AddAsync(UnitOfWork uow, IEnumerable<ServiceRecord> records, CancellationToken ct)

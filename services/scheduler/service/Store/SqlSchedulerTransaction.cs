@@ -103,7 +103,7 @@ internal sealed class SqlSchedulerTransaction(
     ];
 
     public Task<IReadOnlyList<StoredService>> ReadOnNodeAsync(NodeName node) =>
-        services.ReadAsync(work, "owner = @node OR held_on = @node", new { node = node.Value }, _unreadable.Add, ct);
+        services.ReadAsync(work, ServiceStore.IsOnNode, new { node = node.Value }, _unreadable.Add, ct);
 
     public async Task<int> CountDeadlinesAsync() =>
         (int)await SingleAsync<long>("SELECT COUNT(*) FROM scheduler_service WHERE deadline IS NOT NULL AND parked IS NULL");

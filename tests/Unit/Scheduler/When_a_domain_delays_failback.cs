@@ -161,6 +161,22 @@ public sealed class When_a_domain_delays_failback
         Assert.Equal(owner, cluster["web"].Owner?.Value);
     }
 
+    [Theory]
+    [InlineData(false, "n1")]
+    [InlineData(true, "n2")]
+    public void A_flapping_owner_that_rejoins_at_once_gets_its_service_back_only_by_a_failback(bool isFlapping, string first)
+    {
+        Cluster cluster = new Cluster("n1", "n2", "n3").InForce(1, Rm("").Replace("failback_delay=\"\"", "", StringComparison.Ordinal));
+        cluster.Settle(Sweep);
+        cluster.Flapping.UnionWith(isFlapping ? ["n1"] : []);
+
+        Return(cluster, "n1");
+        string? early = cluster["web"].Owner?.Value;
+        Pass(cluster, seconds: 600);
+
+        Assert.Equal((first, "n1"), (early, cluster["web"].Owner?.Value));
+    }
+
     /// <summary>web runs on n2, and n1 has just returned.</summary>
     private static Cluster Waiting()
     {

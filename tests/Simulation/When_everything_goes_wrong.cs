@@ -53,21 +53,6 @@ public sealed class When_everything_goes_wrong
     [Trait("Rule", "S6")]
     public void No_incident_of_whole_machines_is_made_worse() => Play(Schedule.FirstSiteSeed, 20);
 
-    [Theory]
-    [InlineData(5_001_064UL)] // a forced fence of the server that is fencing
-    [InlineData(5_001_140UL)] // a replica's fence while the peer's cancelled command is under way
-    [InlineData(5_001_710UL)] // an outdated server's node joins before its data is discarded
-    [InlineData(5_005_587UL)] // a forced survivor boots while its outdated peer runs
-    [InlineData(5_007_948UL)] // the fencing server shuts down with both others off
-    [InlineData(5_008_254UL)] // the target rejoins before its device acts
-    [InlineData(7_000_314UL)] // the database forgets the maintenance that a node still observes
-    [InlineData(8_000_123UL)] // a counter-fence loses commits that the fenced node had seen
-    [InlineData(9_000_689UL)] // a replica's fence waits for the database while the peer begins its own
-    public void Nor_are_these_rare_ones(ulong seed) => Play(seed, 1);
-
-    [Fact]
-    public void A_status_check_that_loses_its_guard_does_not_crash_the_exiting_executor() => Play(904, 1);
-
     /// <summary>The phrases show that the schedules reach these situations at all.</summary>
     [Theory]
     [Trait("Level", "2")]

@@ -1,0 +1,155 @@
+using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Nodes;
+using Quorate.Tests.Simulation.Sites;
+
+namespace Quorate.Tests.Simulation;
+
+/// <summary>
+/// Situations that once violated a rule. A change of the product can give a seed another course, so each test also requires the lines of
+/// the transcript that show its situation, in their order. If one is missing, find another seed or script the situation.
+/// </summary>
+[Trait("Rule", "S6")]
+[Trait("Rule", "S17")]
+public sealed class When_a_rare_situation_recurs
+{
+    private const int SettledAt = 10_000;
+    private const int FirstCheckWithin = 70_000;
+
+    [Fact]
+    public void The_server_that_is_fencing_is_fenced_by_force() => Play(
+        5_008_254, "quorum 1: sends Off to the device of n2", "operator: fence n1 n1-1 --force",
+        "Fencing of node n1 requested (fence1): Success", "n2 is off: Fenced", "n1 is off: Fenced");
+
+    [Fact]
+    public void The_target_rejoins_before_its_device_acts() => Play(
+        5_008_254, "sends Off to the device of n2", "n2-2 becomes Live", "a fence that began before it rejoined has not ended",
+        "n2 is off: Fenced");
+
+    /// <summary>The replica starts again when the data is gone.</summary>
+    [Fact]
+    public void The_node_of_an_outdated_server_gets_services_while_its_data_is_discarded() => Play(
+        5_001_051, "pair n1: setting the database aside", "n1-4 becomes Live", "executor of n1: Start of service", "quorum 1: starts",
+        "pair n1: joining etcd");
+
+    [Fact]
+    public void A_forced_survivor_boots_while_its_outdated_peer_runs() => Play(
+        5_005_587, "operator: confirms StartAlone on n1", "n1 is off: Failed", "n2 is promoted", "n1 boots",
+        "pair n2: stopping all services and setting the database aside");
+
+    [Fact]
+    public void The_fencing_server_shuts_down_with_both_others_off() => Play(
+        5_007_948, "n1 is off: Fenced", "quorum 2: sends Off to the device of n3", "n3 is off: Fenced", "n2 is off: ShutDown",
+        "quorum 2: Switching node n3 on: this replica restarted while fencing it");
+
+    [Fact]
+    public void The_database_forgets_the_maintenance_that_a_node_still_observes() => Play(
+        7_000_314, "operator: maintenance is on", "the database goes back to the copy of n2", "#1130: ", "operator: maintenance is off");
+
+    [Fact]
+    public void A_counter_fence_loses_commits_of_the_server_that_fenced_first() => Play(
+        8_000_010, "the device of n2 switches a spare outlet", "pair n1: continuing alone", "n1 is off: Fenced",
+        "pair n2: continuing alone", "the database goes back to the copy of n2", "#1124: Node n2");
+
+    [Fact]
+    public void The_fence_of_a_replica_waits_for_the_database_while_the_peer_begins_its_own() => Play(
+        9_000_689, "quorum 2: Fencing of node n1, incarnation n1-1, begins (claim 1)", "quorum 2: A database statement for fencing failed",
+        "pair n1: sends Off to the device of n2", "n2 is off: Fenced", "begins (claim 2)");
+
+    /// <summary>The link returns just after n1 has sent its command. The plan of this seed is a pair with slow devices.</summary>
+    [Fact]
+    public void A_replica_is_asked_to_fence_the_peer_whose_cancelled_command_is_under_way()
+    {
+        int[] cuts = [3_400, 3_500, 3_600, 3_700, 3_800, 3_900];
+        string[] situation =
+            ["pair n1: sends Off to the device of n2", "CableCut of n2 ends", "Fencing of node n1 requested (fence", "n2 is off: Fenced"];
+
+        List<string>[] runs = [.. cuts.Select(cut => Script(5_001_140, world => new SiteSchedule(world, PlanOf(world, cut)).Play()))];
+
+        Assert.Contains(runs, transcript => FirstMissing(transcript, situation) is null);
+
+        static SitePlan PlanOf(World world, int cut) => SitePlan.Draw(world.Chance) with
+        {
+            Steps =
+            [
+                new(Disturbance.CableCut, 1, Begins: true, cut), new(Disturbance.CableCut, 1, Begins: false, 100),
+                new(Disturbance.Fence, 0, Begins: true, 5_000),
+            ],
+        };
+    }
+
+    /// <summary>The guard dies in each millisecond around the start of a check. An exception in the executor is a violation.</summary>
+    [Fact]
+    public void A_status_check_that_loses_its_guard_does_not_crash_the_exiting_executor()
+    {
+        long checkAt = 0;
+        Script(0, world =>
+        {
+            NodeMachine node = StartCluster(world);
+            while (node.Agents.Count == 0 && world.Now < FirstCheckWithin)
+            {
+                world.RunUntil(checkAt = world.Now + 1);
+            }
+        });
+        List<bool> wasChecking = [];
+
+        List<string>[] transcripts = [.. Enumerable.Range(-10, 12).Select(offset => Script(0, world =>
+        {
+            NodeMachine node = StartCluster(world);
+            world.RunUntil(checkAt + offset);
+            wasChecking.Add(node.Agents.Count > 0);
+            node.Guard?.Die();
+            world.RunUntil(world.Now + 1_000);
+        }))];
+
+        Assert.Equal([false, true], wasChecking.Distinct().Take(2));
+        Assert.All(transcripts, transcript => Assert.Null(FirstMissing(transcript, ["guard of n1: killed", "the executor is exiting"])));
+    }
+
+    /// <summary>Returns the node that runs the service web.</summary>
+    private static NodeMachine StartCluster(World world)
+    {
+        SimulatedCluster cluster = new(world, new ClusterSetup(RandomConfiguration.Fixed(false, false), true, 3_000, QuorumReplicas: 3));
+        cluster.Start();
+        world.RunUntil(SettledAt);
+        return cluster.Machines[0];
+    }
+
+    private static void Play(ulong seed, params string[] situation)
+    {
+        List<string> transcript = [];
+
+        Outcome outcome = OnOwnThread(() => Schedule.Play(seed, Mutation.None, hasSlowEvaluators: false, transcript));
+
+        Assert.Empty(outcome.Violations);
+        Assert.Null(FirstMissing(transcript, situation));
+    }
+
+    /// <summary>Returns the transcript of steps that have violated no rule.</summary>
+    private static List<string> Script(ulong seed, Action<World> steps) => OnOwnThread(() =>
+    {
+        List<string> transcript = [];
+        World world = new(seed, Mutation.None, hasSlowEvaluators: false, transcript);
+        steps(world);
+        Assert.Empty(world.Violations);
+        return transcript;
+    });
+
+    /// <summary>A world must not run in the test runner's synchronization context.</summary>
+    private static T OnOwnThread<T>(Func<T> play) =>
+        Task.Factory.StartNew(play, default, TaskCreationOptions.LongRunning, TaskScheduler.Default).Result;
+
+    private static string? FirstMissing(List<string> transcript, string[] phrases)
+    {
+        int next = 0;
+        foreach (string phrase in phrases)
+        {
+            next = transcript.FindIndex(next, line => line.Contains(phrase, StringComparison.Ordinal)) + 1;
+            if (next == 0)
+            {
+                return phrase;
+            }
+        }
+
+        return null;
+    }
+}

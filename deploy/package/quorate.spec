@@ -25,6 +25,8 @@ rgmanager's cluster.conf and provides clustat and clusvcadm.
 %install
 cp -al "%{tree}/usr" "%{buildroot}/"
 
+%pre -f %{_sourcedir}/check-processor
+
 %posttrans
 /usr/lib/quorate/activate
 

@@ -14,7 +14,7 @@ from harness.processes import ROOT, background, cpu_seconds, memory_mb, wait_for
 from harness.quorate import Quorate
 from harness.workload import MOVED, workload
 
-SIMULATOR = ROOT / "bench/bin/Release/net10.0/Quorate.Bench"
+SIMULATOR = ROOT / "bench/bin/Release/net11.0/Quorate.Bench"
 BASELINE_SERVICES = 100
 RELOCATIONS = 15
 IDLE_SECONDS = 3

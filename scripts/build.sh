@@ -7,8 +7,8 @@
 readonly BUILD_STAMP="$ROOT/.build/stamp"
 readonly BUILD_LOCK="$ROOT/.build/lock"
 readonly BUILD_LOG="$ROOT/.build/build.log"
-readonly CLI_PROGRAM="$ROOT/clients/cli/managed/bin/Release/net10.0/quorate"
-readonly SDK_MAJOR=10
+readonly CLI_PROGRAM="$ROOT/clients/cli/managed/bin/Release/net11.0/quorate"
+readonly SDK_MAJOR=11
 
 say() { printf '%s\n' "$*" >&2; }
 

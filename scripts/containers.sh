@@ -7,7 +7,7 @@ readonly STANDINS=$ROOT/../shared/containers/standin-images # builds local image
 
 # The base images that compose.yaml, the Dockerfiles and the tests name.
 readonly ENGINE_IMAGES=(rabbitmq:4-management postgres:17)
-readonly BASE_IMAGES=(debian:bookworm-slim mcr.microsoft.com/dotnet/sdk:10.0 mcr.microsoft.com/dotnet/aspnet:10.0 "${ENGINE_IMAGES[@]}")
+readonly BASE_IMAGES=(debian:bookworm-slim mcr.microsoft.com/dotnet/sdk:11.0 mcr.microsoft.com/dotnet/aspnet:11.0 "${ENGINE_IMAGES[@]}")
 
 # Pulls the images that are missing.
 pull_images() { # IMAGE...

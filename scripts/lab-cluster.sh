@@ -20,9 +20,9 @@ program() { # quorate-quorum|quorate-scheduler|quorate-executor|quorate-guard
   if [[ -n ${QUORATE_LAB_PROGRAMS:-} ]]; then
     printf '%s/%s\n' "$QUORATE_LAB_PROGRAMS" "$1"
   elif [[ $1 == quorate-guard ]]; then
-    printf '%s/services/executor/guard/bin/Release/net10.0/%s\n' "$ROOT" "$1"
+    printf '%s/services/executor/guard/bin/Release/net11.0/%s\n' "$ROOT" "$1"
   else
-    printf '%s/services/%s/service/bin/Release/net10.0/%s\n' "$ROOT" "${1#quorate-}" "$1"
+    printf '%s/services/%s/service/bin/Release/net11.0/%s\n' "$ROOT" "${1#quorate-}" "$1"
   fi
 }
 
@@ -30,7 +30,7 @@ program() { # quorate-quorum|quorate-scheduler|quorate-executor|quorate-guard
 fault_injection() {
   local settings=${QUORATE_LAB_SET_QUORUM:-}${QUORATE_LAB_SET_SCHEDULER:-}${QUORATE_LAB_SET_NODE:-}
   [[ $settings == *CrashDirectory=* || ${QUORATE_TEST_UNSAFE_SECOND_OWNER:-} == 1 ]] || return 0
-  echo "DOTNET_STARTUP_HOOKS=$ROOT/tests/Host/bin/Release/net10.0/Quorate.Tests.Host.dll"
+  echo "DOTNET_STARTUP_HOOKS=$ROOT/tests/Host/bin/Release/net11.0/Quorate.Tests.Host.dll"
 }
 
 # The node names in a cluster.conf, one a line.

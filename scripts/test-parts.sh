@@ -15,7 +15,7 @@ LAUNCHER=()
 # Results go to files, because parts run side by side.
 note() { printf '%s\n' "$2" >>"$SCRATCH/$1"; } # times|problems|excerpts|counts LINE
 
-suite_of() { echo "$ROOT/tests/$1/bin/Release/net10.0/Quorate.Tests.$1.dll"; } # PART
+suite_of() { echo "$ROOT/tests/$1/bin/Release/net11.0/Quorate.Tests.$1.dll"; } # PART
 
 timed() { # NAME COMMAND...
   local began=$SECONDS

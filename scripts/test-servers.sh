@@ -60,9 +60,9 @@ stop_servers() {
 
 install_linters() {
   install_missing shellcheck=/usr/bin/shellcheck mypy=/usr/bin/mypy prometheus=/usr/bin/promtool
-  RUFF=$(conda_prefix ruff=0.14)/bin/ruff || RUFF=ruff # Debian 12 has none
+  RUFF=$(conda_prefix ruff=0.16)/bin/ruff || RUFF=ruff # Debian 12 has none
   export RUFF
-  command -v npm >/dev/null || install_missing npm=/usr/bin/npm
+  command -v npm >/dev/null || die "Node.js 26 is needed to check the dashboard, and 'npm' is not on the PATH"
 }
 
 # What tests/Install needs on the host.

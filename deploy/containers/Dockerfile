@@ -5,8 +5,8 @@
 # Plain instructions only, so that the classic builder takes it too. For a build from the same base images each time name them by digest:
 # --build-arg DEBIAN=debian@sha256:... and so on. Debian's packages are those of the day, with their security updates.
 ARG DEBIAN=debian:bookworm-slim
-ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
-ARG ASPNET=mcr.microsoft.com/dotnet/aspnet:10.0
+ARG SDK=mcr.microsoft.com/dotnet/sdk:11.0
+ARG ASPNET=mcr.microsoft.com/dotnet/aspnet:11.0
 
 FROM ${SDK} AS build
 WORKDIR /source

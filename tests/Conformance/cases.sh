@@ -9,7 +9,7 @@ here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 
 for kind in order corpus delta; do
   echo "$kind:"
-  python3 "$here/run.py" "$cases/conformance.py" "$here/bin/Release/net10.0/Quorate.Tests.Conformance" "$cases/$kind" "$metadata" || code=1
+  python3 "$here/run.py" "$cases/conformance.py" "$here/bin/Release/net11.0/Quorate.Tests.Conformance" "$cases/$kind" "$metadata" || code=1
 done
 echo "some by the command itself:"
 # In idle time, a command may get no processor for minutes. The caller bounds the whole run.

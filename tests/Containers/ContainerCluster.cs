@@ -274,7 +274,7 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
     /// <param name="file">From <c>./test</c>: the Dockerfile, but for what compiles them.</param>
     private async Task TakeBuiltProgramsAsync(string file)
     {
-        string built = _release is null ? $"{Root}/clients/cli/managed/bin/Release/net10.0" : $"{_release}/cli/bin/Release/net10.0";
+        string built = _release is null ? $"{Root}/clients/cli/managed/bin/Release/net11.0" : $"{_release}/cli/bin/Release/net10.0";
         string programs = Path.Combine(_directory.FullName, Guid.NewGuid().ToString("N"));
         (await ProcessRun.RunAsync("/bin/cp", ["-a", built, programs], _environment, ProgramTimeout)).MustSucceed();
         // As in the real images, the assemblies are precompiled where ./test has published them.

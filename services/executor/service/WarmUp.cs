@@ -26,10 +26,10 @@ internal static class WarmUp
     private static void PrepareSerializers()
     {
         _ = GuardJson.Default.GuardReport;
-        _ = JsonSerializerOptions.Web.GetTypeInfo(typeof(TakenOperation));
+        _ = JsonSerializerOptions.Web.GetTypeInfo<TakenOperation>();
         _ = GuardJson.Default.GuardRequest;
-        _ = JsonSerializerOptions.Web.GetTypeInfo(typeof(NodeHeartbeat));
-        _ = JsonSerializerOptions.Web.GetTypeInfo(typeof(HeartbeatAnswer));
+        _ = JsonSerializerOptions.Web.GetTypeInfo<NodeHeartbeat>();
+        _ = JsonSerializerOptions.Web.GetTypeInfo<HeartbeatAnswer>();
     }
 
     /// <summary>The first TLS handshake would otherwise parse all certificate authorities of the system.</summary>

@@ -64,7 +64,9 @@ public static class SchedulerHost
         services.ConfigureHttpJsonOptions(json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.CamelCase);
         ApiAccess.Add(services, options);
         services.AddSingleton<IStartupFilter, DashboardRoutes>();
-        services.AddOpenApi(static openApi => openApi.AddOperationTransformer<ApiDescription>());
+        // Most generators of clients cannot read the framework's default, OpenAPI 3.2.
+        services.AddOpenApi(static openApi =>
+            openApi.AddOperationTransformer<ApiDescription>().OpenApiVersion = Microsoft.OpenApi.OpenApiSpecVersion.OpenApi3_1);
         services.AddQuorateDatabase(options, SchedulerSchema.Owner, SchedulerSchema.Migrations, database);
         services.AddQuoratePostgresMigrations(EventOrdering.Owner, EventOrdering.Migrations);
         services.AddHostedService<SqlInterface>();

@@ -14,7 +14,7 @@ public sealed class When_a_project_installs_the_client(SharedLab shared)
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
             <OutputType>Exe</OutputType>
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFramework>net11.0</TargetFramework>
             <ImplicitUsings>enable</ImplicitUsings>
             <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
             <InvariantGlobalization>true</InvariantGlobalization>
@@ -107,7 +107,7 @@ public sealed class When_a_project_installs_the_client(SharedLab shared)
         string name = Path.GetFileName(package).Replace($".{Version}.nupkg", "", StringComparison.Ordinal);
         using ZipArchive archive = ZipFile.OpenRead(package);
         Assert.Superset(
-            new HashSet<string> { "README.md", "LICENSE", $"lib/net10.0/{name}.dll", $"lib/net10.0/{name}.xml" },
+            new HashSet<string> { "README.md", "LICENSE", $"lib/net11.0/{name}.dll", $"lib/net11.0/{name}.xml" },
             archive.Entries.Select(entry => entry.FullName).ToHashSet());
     }
 

@@ -7,7 +7,7 @@ namespace Quorate.Tests.EndToEnd.Publishing;
 public sealed class When_the_programs_are_published : IDisposable
 {
     private static readonly TimeSpan PublishTimeout = TimeSpan.FromMinutes(15);
-    private static readonly string Managed = Path.Combine(Lab.Root, "clients/cli/managed/bin/Release/net10.0/quorate");
+    private static readonly string Managed = Path.Combine(Lab.Root, "clients/cli/managed/bin/Release/net11.0/quorate");
 
     // Their output does not change while the cluster is at rest.
     private static readonly string[] Repeatable =

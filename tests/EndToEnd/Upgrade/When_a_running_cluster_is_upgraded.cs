@@ -140,7 +140,8 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
         {
             string link = Path.Combine(_programs.FullName, $"quorate-{program}");
             string project = program == "guard" ? "executor/guard" : $"{program}/service";
-            string directory = (tree == Lab.Root ? Lab.Published : null) ?? $"{tree}/services/{project}/bin/Release/net10.0";
+            string framework = tree == Lab.Root ? "net11.0" : "net10.0";
+            string directory = (tree == Lab.Root ? Lab.Published : null) ?? $"{tree}/services/{project}/bin/Release/{framework}";
             File.Delete(link);
             File.CreateSymbolicLink(link, $"{directory}/quorate-{program}");
         }

@@ -11,12 +11,12 @@ public sealed class When_the_launcher_builds : IDisposable
     private const string FakeDotnet =
         """
         #!/bin/bash
-        if [[ $1 == --list-sdks ]]; then echo '10.0.100 [/sdk]'; exit; fi
+        if [[ $1 == --list-sdks ]]; then echo '11.0.100 [/sdk]'; exit; fi
         echo "building $*" | tee -a "$ROOT/calls"
         sleep 0.3
-        mkdir -p "$ROOT/clients/cli/managed/bin/Release/net10.0"
-        printf '#!/bin/sh\n' >"$ROOT/clients/cli/managed/bin/Release/net10.0/quorate"
-        chmod +x "$ROOT/clients/cli/managed/bin/Release/net10.0/quorate"
+        mkdir -p "$ROOT/clients/cli/managed/bin/Release/net11.0"
+        printf '#!/bin/sh\n' >"$ROOT/clients/cli/managed/bin/Release/net11.0/quorate"
+        chmod +x "$ROOT/clients/cli/managed/bin/Release/net11.0/quorate"
         """;
 
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(60);

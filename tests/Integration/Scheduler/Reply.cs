@@ -19,6 +19,6 @@ internal sealed record Reply(HttpStatusCode Status, JsonElement Body)
     public static async Task<Reply> ReadAsync(HttpResponseMessage response)
     {
         string text = await response.Content.ReadAsStringAsync();
-        return new Reply(response.StatusCode, text.Length == 0 ? default : JsonDocument.Parse(text).RootElement.Clone());
+        return new Reply(response.StatusCode, text.Length == 0 ? default : JsonElement.Parse(text));
     }
 }

@@ -17,6 +17,7 @@ public sealed class When_the_API_describes_itself() : A_scheduler(null)
             .. description.RootElement.GetProperty("paths").EnumerateObject().Where(path => path.Name.StartsWith("/api/", StringComparison.Ordinal))
                 .SelectMany(path => path.Value.EnumerateObject().Select(operation => ($"{operation.Name.ToUpperInvariant()} {path.Name}", operation.Value))),
         ];
+        Assert.StartsWith("3.1.", description.RootElement.GetProperty("openapi").GetString(), StringComparison.Ordinal);
         Assert.True(routes.Count >= 29, $"only {routes.Count} routes");
         Assert.Empty(routes.SelectMany(route => Faults(route.Route, route.Operation)));
     }

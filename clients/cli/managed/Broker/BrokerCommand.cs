@@ -56,7 +56,7 @@ internal static class BrokerCommand
         string[] rotated = parsed.GetValue(options.Rotate) ?? [];
         if (rotated.Except(permissions.Select(permission => permission.User)).FirstOrDefault() is { } unknown)
         {
-            await Console.Error.WriteLineAsync(
+            Console.Error.WriteLine(
                 $"quorate: there is no user '{unknown}' to rotate; the users are "
                 + $"{string.Join(", ", permissions.Select(permission => permission.User))}");
             return ExitCode.Refused;
@@ -74,7 +74,7 @@ internal static class BrokerCommand
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"quorate: {failure.Message}");
+            Console.Error.WriteLine($"quorate: {failure.Message}");
             return ExitCode.Refused;
         }
     }

@@ -34,7 +34,7 @@ internal static class DemoCommand
     {
         if (FindObstacle(isScript) is { } obstacle)
         {
-            await Console.Error.WriteLineAsync($"quorate: {obstacle}");
+            Console.Error.WriteLine($"quorate: {obstacle}");
             return ExitCode.Refused;
         }
 
@@ -48,7 +48,7 @@ internal static class DemoCommand
         }
         catch (Exception failure) when (failure is InvalidOperationException or IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"quorate: the demo failed: {failure.Message} (log: {directory.LogFile})");
+            Console.Error.WriteLine($"quorate: the demo failed: {failure.Message} (log: {directory.LogFile})");
             return code;
         }
         finally

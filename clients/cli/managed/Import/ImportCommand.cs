@@ -50,7 +50,7 @@ internal static class ImportCommand
         {
             // Caught here, where the document is no longer referenced.
             long mebibytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / (1024 * 1024);
-            await Console.Error.WriteLineAsync($"quorate: the CIB is too large for the {mebibytes} MiB of memory that this process may "
+            Console.Error.WriteLine($"quorate: the CIB is too large for the {mebibytes} MiB of memory that this process may "
                 + "use; import it on a machine with more, or without its status: cibadmin --query --scope configuration");
             return Unreadable;
         }
@@ -78,13 +78,13 @@ internal static class ImportCommand
             source = "standard output";
             await using Stream output = Console.OpenStandardOutput();
             await output.WriteAsync(Encoding.UTF8.GetBytes(asJson ? ImportOutput.Json(import, comparison) : import.Text), cancellation);
-            await Console.Error.WriteAsync(asJson ? "" : ImportOutput.Report(import, comparison));
+            Console.Error.Write(asJson ? "" : ImportOutput.Report(import, comparison));
             return Math.Max(import.Report.ExitCode, comparison is { Differences: [_, ..] } ? (int)FindingKind.Difference : 0);
         }
         catch (Exception failure)
             when (failure is IOException or UnauthorizedAccessException or XmlException or FormatException or SetupException)
         {
-            await Console.Error.WriteLineAsync(PlainText.Line($"quorate: {source}: {failure.Message}"));
+            Console.Error.WriteLine(PlainText.Line($"quorate: {source}: {failure.Message}"));
             return Unreadable;
         }
     }

@@ -56,7 +56,7 @@ internal static class SetupCommand
                 error => steps.Result["error"] = error);
             if (code != ExitCode.Done && steps is { IsDryRun: false, Descriptions.Count: > 0 })
             {
-                await Console.Error.WriteLineAsync("Run the same command again to continue.");
+                Console.Error.WriteLine("Run the same command again to continue.");
             }
 
             Console.SetOut(output);
@@ -65,7 +65,7 @@ internal static class SetupCommand
                 steps.Result["succeeded"] = code == ExitCode.Done;
                 steps.Result["dryRun"] = steps.IsDryRun;
                 steps.Result["steps"] = JsonOutput.Array(steps.Descriptions);
-                await output.WriteLineAsync(JsonOutput.Text(steps.Result));
+                output.WriteLine(JsonOutput.Text(steps.Result));
             }
 
             return code;

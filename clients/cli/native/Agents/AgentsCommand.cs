@@ -37,11 +37,11 @@ internal static class AgentsCommand
 
         if (found is not { Nodes.Count: > 0 })
         {
-            await Console.Error.WriteLineAsync($"warning: listing built-in types only: {reason}");
+            Console.Error.WriteLine($"warning: listing built-in types only: {reason}");
             found = new() { Agents = [.. ResourceTypeCatalog.BuiltIn.Types.Select(AgentDescriptions.Of)], Nodes = [] };
         }
 
-        await Console.Out.WriteLineAsync(asJson ? JsonSerializer.Serialize(found, EditingJson.Default.AgentsView) : AgentText.Of(found));
+        Console.Out.WriteLine(asJson ? JsonSerializer.Serialize(found, EditingJson.Default.AgentsView) : AgentText.Of(found));
         return ExitCode.Done;
     }
 
@@ -58,7 +58,7 @@ internal static class AgentsCommand
 
         if (problem is not null)
         {
-            await Console.Error.WriteLineAsync($"{(agent is null ? "quorate" : "warning")}: {problem}");
+            Console.Error.WriteLine($"{(agent is null ? "quorate" : "warning")}: {problem}");
         }
 
         if (agent is null)
@@ -66,7 +66,7 @@ internal static class AgentsCommand
             return ExitCode.Refused;
         }
 
-        await Console.Out.WriteLineAsync(asJson ? JsonSerializer.Serialize(agent, EditingJson.Default.AgentView) : AgentText.Of(agent));
+        Console.Out.WriteLine(asJson ? JsonSerializer.Serialize(agent, EditingJson.Default.AgentView) : AgentText.Of(agent));
         return ExitCode.Done;
     }
 }

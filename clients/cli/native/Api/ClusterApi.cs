@@ -227,7 +227,7 @@ internal sealed class ClusterApi : IDisposable
         }
         catch (NoAnswerException failure) when (failure.InnerException is RequestRejectedException { IsNotFound: false } rejection)
         {
-            await Console.Error.WriteLineAsync(PlainText.Line($"quorate: {rejection.Reason}"));
+            Console.Error.WriteLine(PlainText.Line($"quorate: {rejection.Reason}"));
             return null;
         }
     }
@@ -236,7 +236,7 @@ internal sealed class ClusterApi : IDisposable
     internal async Task<int> ReportUnknownAsync(ServiceName name, CancellationToken cancellation)
     {
         string hint = NameSuggestion.Hint(name.Value, (await GetClusterAsync(cancellation)).Services.Select(service => service.Name.Value));
-        await Console.Error.WriteLineAsync(PlainText.Line($"quorate: there is no service {name}; quorate status lists them{hint}"));
+        Console.Error.WriteLine(PlainText.Line($"quorate: there is no service {name}; quorate status lists them{hint}"));
         return ExitCode.Refused;
     }
 

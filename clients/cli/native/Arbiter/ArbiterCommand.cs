@@ -60,7 +60,7 @@ internal static class ArbiterCommand
             Console.Error.WriteLines([.. ArbiterText.Lines(view), .. ArbiterText.Consequences]);
             if (!parsed.GetValue(yes) && !await IsConfirmedAsync())
             {
-                await Console.Error.WriteLineAsync($"Nothing was accepted. Type {Word} when asked, or use --yes.");
+                Console.Error.WriteLine($"Nothing was accepted. Type {Word} when asked, or use --yes.");
                 return ExitCode.Refused;
             }
 

@@ -60,7 +60,7 @@ internal static class AttributeCommand
             return ExitCode.Refused;
         }
 
-        await Console.Out.WriteLineAsync(isJson ? JsonSerializer.Serialize(attributes, ApiJson.Default.NodeAttributeValueArray)
+        Console.Out.WriteLine(isJson ? JsonSerializer.Serialize(attributes, ApiJson.Default.NodeAttributeValueArray)
             : attributes.Length == 0 ? "No attribute is set."
             : string.Join('\n', TextTable.Lines([["NODE", "NAME", "LIFETIME", "VALUE"], .. attributes.Select(Row)], int.MaxValue)));
         return ExitCode.Done;

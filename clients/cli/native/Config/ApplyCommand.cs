@@ -75,7 +75,7 @@ internal sealed class ApplyCommand
         await using StringWriter unreadable = new();
         if (ConfigurationFile.ReadText(path, unreadable) is not { } text)
         {
-            await Console.Error.WriteAsync(unreadable.ToString());
+            Console.Error.Write(unreadable.ToString());
             return isJson ? report.Print(Refusal(unreadable.ToString().TrimEnd())) : ExitCode.Refused;
         }
 

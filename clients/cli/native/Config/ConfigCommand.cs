@@ -72,7 +72,7 @@ internal static class ConfigCommand
         if (ConfigurationFile.ReadText(file, Console.Error) is not { } edited
             || ConfigurationFile.Usable(file, edited, ResourceTypeCatalog.BuiltIn, Console.Error) is not { } after)
         {
-            await Console.Error.WriteLineAsync($"quorate: cannot load {file}; nothing to compare");
+            Console.Error.WriteLine($"quorate: cannot load {file}; nothing to compare");
             return Unreadable;
         }
 
@@ -80,7 +80,7 @@ internal static class ConfigCommand
         ConfigurationView? live = await api.GetConfigurationAsync(version: null, cancellation);
         if (live?.Text is not { } text || ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration is not { } before)
         {
-            await Console.Error.WriteLineAsync(
+            Console.Error.WriteLine(
                 "quorate: cannot read the cluster's active configuration; check it with quorate config show");
             return Unreadable;
         }
@@ -88,12 +88,12 @@ internal static class ConfigCommand
         ConfigurationPreview preview = await PreviewRequest.SendAsync(api, edited, live.Version, cancellation);
         foreach (ConfigProblem finding in PreviewRequest.NodeFindings(preview))
         {
-            await Console.Error.WriteLineAsync(ConfigurationFile.Format(file, finding));
+            Console.Error.WriteLine(ConfigurationFile.Format(file, finding));
         }
 
         if ((preview.Refusal ?? preview.ForceReason) is { } refusal)
         {
-            await Console.Error.WriteLineAsync(EditText.Join([$"quorate: config apply would refuse this file: {refusal}"]));
+            Console.Error.WriteLine(EditText.Join([$"quorate: config apply would refuse this file: {refusal}"]));
         }
 
         return Print(before, after, preview.Simulation, asJson, output);

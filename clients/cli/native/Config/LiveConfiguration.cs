@@ -21,13 +21,13 @@ internal static class LiveConfiguration
             using ClusterApi api = ClusterApi.FromEnvironment();
             if (await api.GetConfigurationAsync(parsed.GetValue(version), cancellation) is not { } found)
             {
-                await Console.Error.WriteLineAsync(
+                Console.Error.WriteLine(
                     $"quorate: version {parsed.GetValue(version)} does not exist; see quorate config history");
                 return ExitCode.Refused;
             }
 
             string text = parsed.GetValue(json) ? JsonSerializer.Serialize(found, ApiJson.Default.ConfigurationView) : found.Text ?? "";
-            await Console.Out.WriteAsync(text.EndsWith('\n') ? text : text + Environment.NewLine);
+            Console.Out.Write(text.EndsWith('\n') ? text : text + Environment.NewLine);
             return ExitCode.Done;
         });
         return show;

@@ -50,7 +50,7 @@ internal static class ProgressLine
         {
             string step = PlainText.Line(await describe(cancellation));
             string line = $"[{Terminal.Span(Stopwatch.GetElapsedTime(began))}] {step}";
-            await Console.Error.WriteAsync(Erase + PlainText.Shorten(line, Terminal.Width - 1));
+            Console.Error.Write(Erase + PlainText.Shorten(line, Terminal.Width - 1));
         }
     }
 }

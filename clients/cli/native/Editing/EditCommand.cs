@@ -37,7 +37,7 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
             string[] unset = parsed.GetValue(_unset) ?? [];
             if ((words.FirstOrDefault(word => word.IndexOf('=') < 1) ?? unset.FirstOrDefault(string.IsNullOrEmpty)) is { } invalid)
             {
-                await Console.Error.WriteLineAsync($"quorate: expected NAME=VALUE or --unset NAME, found '{invalid}'");
+                Console.Error.WriteLine($"quorate: expected NAME=VALUE or --unset NAME, found '{invalid}'");
                 return ExitCode.Usage;
             }
 

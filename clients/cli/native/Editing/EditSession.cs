@@ -119,13 +119,13 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
             isAgentMissing |= found is { Agents: [], Nodes.Count: > 0 };
             if (AgentLookup.Warning(name, found) is { } warning)
             {
-                await Console.Error.WriteLineAsync($"warning: {warning}");
+                Console.Error.WriteLine($"warning: {warning}");
             }
         }
 
         foreach (string warning in await DeviceWarnings.FindAsync(Api, before.Configuration, after.Configuration, cancellation))
         {
-            await Console.Error.WriteLineAsync(EditText.Join([$"warning: {warning}"]));
+            Console.Error.WriteLine(EditText.Join([$"warning: {warning}"]));
         }
 
         ConfigProblem[] findings =

@@ -19,7 +19,7 @@ internal static class EditorCommand
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
-                await Console.Error.WriteLineAsync($"quorate: cannot use a temporary file; check TMPDIR: {failure.Message}");
+                Console.Error.WriteLine($"quorate: cannot use a temporary file; check TMPDIR: {failure.Message}");
                 return ExitCode.Refused;
             }
         });
@@ -44,7 +44,7 @@ internal static class EditorCommand
             }
             else
             {
-                await Console.Error.WriteLineAsync($"Your edit is saved in {file}");
+                Console.Error.WriteLine($"Your edit is saved in {file}");
             }
         }
     }
@@ -84,7 +84,7 @@ internal static class EditorCommand
             return null;
         }
 
-        await Console.Error.WriteAsync("Edit again (e), force despite warnings (f), or quit (q)? ");
+        Console.Error.Write("Edit again (e), force despite warnings (f), or quit (q)? ");
         return (await Task.Run(Console.ReadLine, cancellation).WaitAsync(cancellation))?.Trim();
     }
 }

@@ -33,7 +33,7 @@ internal static class ServiceAdvice
             lines = [$"warning: the nodes were not checked, so run quorate doctor: {failure.Message}"];
         }
 
-        await Console.Error.WriteLineAsync(string.Join('\n', Terminal.Fit(lines, Terminal.Width)));
+        Console.Error.WriteLine(string.Join('\n', Terminal.Fit(lines, Terminal.Width)));
     }
 
     /// <summary>Afterwards an operator can start the units, and no stop of the cluster undoes that.</summary>
@@ -62,7 +62,7 @@ internal static class ServiceAdvice
             line = $"warning: {service} may not have stopped yet: {failure.Message}";
         }
 
-        await Console.Error.WriteLineAsync(string.Join('\n', Terminal.Fit([line], Terminal.Width)));
+        Console.Error.WriteLine(string.Join('\n', Terminal.Fit([line], Terminal.Width)));
     }
 
     private static IEnumerable<string> Lines(DoctorView doctor, ServiceName service)

@@ -56,7 +56,7 @@ internal static class EventsCommand
         {
             await foreach (EventView told in api.FollowEventsAsync(service, last, cancellation))
             {
-                await Console.Out.WriteLineAsync(line(told));
+                Console.Out.WriteLine(line(told));
             }
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)

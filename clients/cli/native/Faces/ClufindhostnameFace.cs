@@ -15,25 +15,25 @@ internal static class ClufindhostnameFace
     {
         if (args is not [("-i" or "-n") and var kind, var value])
         {
-            await Console.Error.WriteLineAsync(Usage);
+            Console.Error.WriteLine(Usage);
             return 1;
         }
 
         if (kind == "-i" && !IPAddress.TryParse(value, out _))
         {
-            await Console.Error.WriteLineAsync($"clufindhostname: '{value}' is no address");
+            Console.Error.WriteLine($"clufindhostname: '{value}' is no address");
             return Unresolvable;
         }
 
         try
         {
             IPHostEntry entry = await Dns.GetHostEntryAsync(value, AddressFamily.Unspecified, cancellation);
-            await Console.Out.WriteLineAsync(entry.HostName);
+            Console.Out.WriteLine(entry.HostName);
             return 0;
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException)
         {
-            await Console.Error.WriteLineAsync($"clufindhostname: {value}: {failure.Message}");
+            Console.Error.WriteLine($"clufindhostname: {value}: {failure.Message}");
             return Unresolvable;
         }
     }

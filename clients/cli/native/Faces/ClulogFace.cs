@@ -14,7 +14,7 @@ internal static class ClulogFace
         (IReadOnlyList<(char Letter, string Value)> options, IReadOnlyList<string> words) = ShortOptions.Read(args, "m:s:l:h");
         if (options.Any(option => option.Letter is 'h' or ShortOptions.Unknown) || words.Count == 0)
         {
-            await Console.Error.WriteLineAsync(Usage);
+            Console.Error.WriteLine(Usage);
             return 0;
         }
 

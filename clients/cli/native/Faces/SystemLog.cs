@@ -32,7 +32,7 @@ internal static class SystemLog
         }
         catch (Exception failure) when (failure is Win32Exception or OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync($"{program}: logger(1) cannot write it ({failure.Message}): {line}");
+            Console.Error.WriteLine($"{program}: logger(1) cannot write it ({failure.Message}): {line}");
         }
     }
 }

@@ -27,7 +27,7 @@ internal static class AcknowledgementPrompt
         ];
         foreach (string risk in risks)
         {
-            await Console.Error.WriteLineAsync(PlainText.Line($"warning: {risk}."));
+            Console.Error.WriteLine(PlainText.Line($"warning: {risk}."));
         }
 
         if (!asks || risks.Length == 0)
@@ -35,7 +35,7 @@ internal static class AcknowledgementPrompt
             return true;
         }
 
-        await Console.Error.WriteAsync(PlainText.Line($"Is the power of {string.Join(" and ", names)} really off? [y/N]") + " ");
+        Console.Error.Write(PlainText.Line($"Is the power of {string.Join(" and ", names)} really off? [y/N]") + " ");
         return Console.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES";
     }
 

@@ -129,14 +129,14 @@ internal static class FenceCommand
             IReadOnlyList<FenceAttempted> attempts = await api.GetFencingAsync(parsed.GetValue(node), cancellation);
             if (parsed.GetValue(json))
             {
-                await Console.Out.WriteLineAsync(JsonSerializer.Serialize(attempts, ApiJson.Default.IReadOnlyListFenceAttempted));
+                Console.Out.WriteLine(JsonSerializer.Serialize(attempts, ApiJson.Default.IReadOnlyListFenceAttempted));
                 return ExitCode.Done;
             }
 
             Console.Out.WriteLines(attempts.Select(FenceLog.Line));
             if (attempts.Count == 0)
             {
-                await Console.Error.WriteLineAsync("No fencing attempts are recorded.");
+                Console.Error.WriteLine("No fencing attempts are recorded.");
             }
 
             return ExitCode.Done;

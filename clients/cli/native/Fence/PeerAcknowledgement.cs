@@ -68,7 +68,7 @@ internal static class PeerAcknowledgement
 
         if (!status.IsArmed)
         {
-            await Console.Error.WriteLineAsync(SurvivorStart.Warning([status.Peer]));
+            Console.Error.WriteLine(SurvivorStart.Warning([status.Peer]));
         }
 
         string written = $"{PairStatus.ConfirmationFile}.new";

@@ -62,7 +62,7 @@ internal static class HealthCommand
 
             string body = await response.Content.ReadAsStringAsync(cancellation);
             string text = TextOf(body);
-            await Console.Out.WriteLineAsync(asJson ? body : text);
+            Console.Out.WriteLine(asJson ? body : text);
             return response.IsSuccessStatusCode ? ExitCode.Done : ExitCode.Refused;
         }
         catch (HttpRequestException unreachable)

@@ -42,7 +42,7 @@ internal sealed class LocalFallback(Func<Task<LocalView?>> survey, TextWriter er
                 throw;
             }
 
-            await error.WriteLineAsync($"quorate: {silence.Message}");
+            error.WriteLine($"quorate: {silence.Message}");
             await ShowAsync();
             return ExitCode.NoAnswer;
         }

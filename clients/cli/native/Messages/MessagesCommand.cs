@@ -42,18 +42,18 @@ internal static partial class MessagesCommand
             string typed = parsed.GetRequiredValue(number);
             if (Find(typed) is not [_, ..] found)
             {
-                await Console.Error.WriteLineAsync($"quorate: {Unknown(typed)}");
+                Console.Error.WriteLine($"quorate: {Unknown(typed)}");
                 return ExitCode.Refused;
             }
 
             if (parsed.GetValue(json))
             {
-                await Console.Out.WriteLineAsync(Json(found));
+                Console.Out.WriteLine(Json(found));
                 return ExitCode.Done;
             }
 
-            await Console.Out.WriteLineAsync(string.Join(Environment.NewLine + Environment.NewLine, found.Select(message => Text(message, Columns()))));
-            await Console.Out.WriteLineAsync($"{Environment.NewLine}{await OccurrencesAsync(found[0].Number, cancellation)}");
+            Console.Out.WriteLine(string.Join(Environment.NewLine + Environment.NewLine, found.Select(message => Text(message, Columns()))));
+            Console.Out.WriteLine($"{Environment.NewLine}{await OccurrencesAsync(found[0].Number, cancellation)}");
             return ExitCode.Done;
         });
         return explain;

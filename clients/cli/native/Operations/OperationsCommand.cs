@@ -47,7 +47,7 @@ internal static class OperationsCommand
         (IReadOnlyList<OperationView>? operations, bool areMore, string problem) = await api.GetOperationsAsync(filter, cancellation);
         if (operations is null)
         {
-            await Console.Error.WriteLineAsync($"quorate: {problem}");
+            Console.Error.WriteLine($"quorate: {problem}");
             return ExitCode.Refused;
         }
 

@@ -78,8 +78,8 @@ internal static class DrainCommands
                 outcome.Print();
             }
 
-            await (code == ExitCode.Done || isJson ? Console.Out : Console.Error)
-                .WriteLineAsync(isJson ? Json(reply with { Reasons = [.. reply.Reasons ?? [], text] }, moves, name) : text);
+            (code == ExitCode.Done || isJson ? Console.Out : Console.Error)
+                .WriteLine(isJson ? Json(reply with { Reasons = [.. reply.Reasons ?? [], text] }, moves, name) : text);
             return code;
         });
         return command;

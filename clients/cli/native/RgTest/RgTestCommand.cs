@@ -62,7 +62,7 @@ internal static class RgTestCommand
         };
         if (command is null)
         {
-            await error.WriteLineAsync(UsageText);
+            error.WriteLine(UsageText);
             return Usage;
         }
 
@@ -166,12 +166,12 @@ internal static class RgTestCommand
 
             foreach (string problem in problems)
             {
-                await error.WriteLineAsync(problem);
+                error.WriteLine(problem);
             }
 
             if (types.Types.IsEmpty)
             {
-                await error.WriteLineAsync(
+                error.WriteLine(
                     $"{directory}: it holds no agents. An agent is an executable file that prints a <resource-agent> when called with meta-data");
                 return null;
             }
@@ -180,7 +180,7 @@ internal static class RgTestCommand
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            await error.WriteLineAsync($"{directory}: the agent directory cannot be read: {exception.Message}");
+            error.WriteLine($"{directory}: the agent directory cannot be read: {exception.Message}");
             return null;
         }
     }

@@ -17,7 +17,7 @@ internal static class LiveSimulation
         string[][] lists = [down, question.Enable, question.Disable, question.Relocate];
         if (Array.Exists(lists, list => Array.Exists(list, name => name.Length == 0)))
         {
-            await Console.Error.WriteLineAsync("quorate: an empty name was given: --down takes NODE,... and --enable, --disable and --relocate a SERVICE each");
+            Console.Error.WriteLine("quorate: an empty name was given: --down takes NODE,... and --enable, --disable and --relocate a SERVICE each");
             return ExitCode.Usage;
         }
 
@@ -32,11 +32,11 @@ internal static class LiveSimulation
             new SimulationRequest { Down = down, Enable = question.Enable, Disable = question.Disable, Relocate = question.Relocate, Configuration = text }, cancellation);
         if (view is null)
         {
-            await Console.Error.WriteLineAsync($"quorate: {problem}");
+            Console.Error.WriteLine($"quorate: {problem}");
             return isUnknownName ? ExitCode.Usage : ExitCode.Refused;
         }
 
-        await Console.Out.WriteLineAsync(asJson ? JsonSerializer.Serialize(view, ApiJson.Default.SimulationView) : LiveSimulationText.Of(view));
+        Console.Out.WriteLine(asJson ? JsonSerializer.Serialize(view, ApiJson.Default.SimulationView) : LiveSimulationText.Of(view));
         return ExitCode.Done;
     }
 }

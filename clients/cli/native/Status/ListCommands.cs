@@ -28,7 +28,7 @@ internal static class ListCommands
                 : table(cluster, Terminal.Width, Terminal.HasColor));
             if (cluster.IsUnconfirmed() || !cluster.IsQuorate || cluster.IsMaintenance || cluster.IsLocked)
             {
-                await Console.Error.WriteLineAsync($"warning: {StatusTable.Headline(cluster)}");
+                Console.Error.WriteLine($"warning: {StatusTable.Headline(cluster)}");
             }
 
             return cluster.ControlPlane?.Database.State == ComponentState.Unreachable

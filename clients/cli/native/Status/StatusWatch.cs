@@ -56,7 +56,7 @@ internal static class StatusWatch
                 return [.. Terminal.Fit([$"NO CONNECTION, retrying: {failure.Message}", .. local], Terminal.Width)];
             }
 
-            await Console.Error.WriteLineAsync($"quorate: {failure.Message}; retrying");
+            Console.Error.WriteLine($"quorate: {failure.Message}; retrying");
             return [];
         }
     }

@@ -36,13 +36,13 @@ internal static class FenceTimingTable
     {
         if (configuration.Nodes.Any(node => node.HasFenceDevice))
         {
-            await output.WriteLineAsync("At worst, to switch a fence device off (delay, fence timeout and the agent's own timeouts)");
+            output.WriteLine("At worst, to switch a fence device off (delay, fence timeout and the agent's own timeouts)");
         }
 
         foreach (Row row in await ReadAsync(configuration, directories, baseLimit, cancellation))
         {
             string note = row.HasMetadata ? "" : $"; defaults of {row.Device.Agent} not included: no metadata on this machine";
-            await output.WriteLineAsync(string.Create(
+            output.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{row.Total.TotalMilliseconds,9:0} ms  {row.Node}, method {row.Method}, device {row.Device.Name} "
                 + $"(delay {row.Device.Delay.TotalSeconds} s){note}"));

@@ -57,7 +57,7 @@ internal static class TimingCommand
             {
                 times["fenceDevices"] = FenceTimingTable.Json(
                     await FenceTimingTable.ReadAsync(configuration, fencing.Directories(parsed), fencing.Timeout(parsed), cancellation));
-                await Console.Out.WriteLineAsync(JsonOutput.Text(times));
+                Console.Out.WriteLine(JsonOutput.Text(times));
             }
             else
             {

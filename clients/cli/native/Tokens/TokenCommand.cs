@@ -75,16 +75,16 @@ internal static class TokenCommand
         }
         catch (SettingsException wrong)
         {
-            await Console.Error.WriteLineAsync($"quorate: {string.Join($"{Environment.NewLine}quorate: ", wrong.Problems)}");
+            Console.Error.WriteLine($"quorate: {string.Join($"{Environment.NewLine}quorate: ", wrong.Problems)}");
             return ExitCode.Refused;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"quorate: {file} was not changed: {failure.Message}");
+            Console.Error.WriteLine($"quorate: {file} was not changed: {failure.Message}");
             return ExitCode.Refused;
         }
 
-        await Console.Out.WriteLineAsync(
+        Console.Out.WriteLine(
             asJson ? JsonOutput.Text(new JsonObject { ["token"] = secret, ["name"] = name, ["role"] = role, ["file"] = file }) : secret);
         return ExitCode.Done;
     }

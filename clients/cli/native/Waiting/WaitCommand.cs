@@ -76,7 +76,7 @@ internal static class WaitCommand
 
         if (result.Problem is { } problem)
         {
-            await Console.Error.WriteLineAsync(PlainText.Line($"quorate: {problem}"));
+            Console.Error.WriteLine(PlainText.Line($"quorate: {problem}"));
             return ExitCode.Refused;
         }
 

@@ -153,7 +153,7 @@ public sealed class GuardClient : IAsyncDisposable
         await _fromGuard.DisposeAsync();
 
         // A read of a pipe cannot be cancelled: the process must be able to exit while its guard keeps the line open.
-        await Task.WhenAny(Task.WhenAll(_reading, _writing), Task.Delay(ReadingEndsWithin));
+        await Task.WhenAll(_reading, _writing).WaitAsync(ReadingEndsWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _closing.Dispose();
     }
 

@@ -32,7 +32,7 @@ public sealed record GuardStart
             return beside;
         }
 
-        string output = Path.Combine("services", "executor", "guard", "bin", "Release", "net10.0", Name);
+        string output = Path.Combine("services", "executor", "guard", "bin", "Release", "net11.0", Name);
         for (DirectoryInfo? folder = new(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
         {
             if (File.Exists(Path.Combine(folder.FullName, output)))

@@ -84,7 +84,7 @@ internal static class SetupChannel
         }
         catch (Exception failure) when (Failure.IsExpected(failure))
         {
-            await Console.Error.WriteLineAsync($"setup request failed: {failure.Message.ReplaceLineEndings(" ")}");
+            Console.Error.WriteLine($"setup request failed: {failure.Message.ReplaceLineEndings(" ")}");
             response = new() { Error = failure.Message, IsTransient = failure is SetupException { IsTransient: true } };
         }
 

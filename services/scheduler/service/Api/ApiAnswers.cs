@@ -22,9 +22,9 @@ internal static class ApiAnswers
         async (operation, context, cancellationToken) => operation.RequestBody = new OpenApiRequestBody
         {
             Description = description,
-            Content = new Dictionary<string, OpenApiMediaType>
+            Content = new Dictionary<string, IOpenApiMediaType>
             {
-                ["application/json"] = new() { Schema = await context.GetOrCreateSchemaAsync(typeof(T), null, cancellationToken) },
+                ["application/json"] = new OpenApiMediaType { Schema = await context.GetOrCreateSchemaAsync(typeof(T), null, cancellationToken) },
             },
         });
 }

@@ -58,9 +58,10 @@ internal sealed class SharedTokens(UnitOfWorkFactory units, ApiAccess access) : 
             }
 
             TimeSpan left = AgeMax - Clock.GetElapsedTime(reading.BegunAt);
-            return reading.Done.IsCompleted || left <= TimeSpan.Zero
-                ? Task.CompletedTask : Task.WhenAny(reading.Done, Task.Delay(left, Clock));
+            return left <= TimeSpan.Zero ? Task.CompletedTask : EndedAsync(reading.Done.WaitAsync(left, Clock));
         }
+
+        static async Task EndedAsync(Task wait) => await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task ReadAsync()

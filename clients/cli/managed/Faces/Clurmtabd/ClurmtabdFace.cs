@@ -23,13 +23,13 @@ internal static class ClurmtabdFace
     {
         if (args is ["-h" or "-?" or "--help"])
         {
-            await Console.Out.WriteLineAsync(ClurmtabdOptions.Usage);
+            Console.Out.WriteLine(ClurmtabdOptions.Usage);
             return 0;
         }
 
         if (ClurmtabdOptions.Read(args, out IReadOnlyList<string> problems) is not { } options)
         {
-            await Console.Error.WriteLineAsync(string.Join('\n', [.. problems.Select(problem => $"clurmtabd: {problem}"), ClurmtabdOptions.Usage]));
+            Console.Error.WriteLine(string.Join('\n', [.. problems.Select(problem => $"clurmtabd: {problem}"), ClurmtabdOptions.Usage]));
             return Failed;
         }
 

@@ -19,18 +19,18 @@ internal static class ClustatFace
         ClustatOptions options = ClustatOptions.Read(args);
         if (options.Problem is { } problem)
         {
-            await Console.Error.WriteLineAsync(problem);
+            Console.Error.WriteLine(problem);
             return 1;
         }
 
         if (options.Unknown is not ("" or "?"))
         {
-            await Console.Error.WriteLineAsync($"clustat: there is no option -{options.Unknown}, or it lacks its value");
+            Console.Error.WriteLine($"clustat: there is no option -{options.Unknown}, or it lacks its value");
         }
 
         if (options.Action is ClustatAction.Help or ClustatAction.Version)
         {
-            await Console.Out.WriteLineAsync(options.Action == ClustatAction.Help ? ClustatOptions.Usage : $"clustat version {Face.Version}");
+            Console.Out.WriteLine(options.Action == ClustatAction.Help ? ClustatOptions.Usage : $"clustat version {Face.Version}");
             return 0;
         }
 
@@ -72,7 +72,7 @@ internal static class ClustatFace
             }
             catch (NoAnswerException silence)
             {
-                await Console.Error.WriteLineAsync($"Could not connect to CMAN: {silence.Message}");
+                Console.Error.WriteLine($"Could not connect to CMAN: {silence.Message}");
                 return 1;
             }
 

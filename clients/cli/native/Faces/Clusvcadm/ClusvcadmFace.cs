@@ -22,13 +22,13 @@ internal static class ClusvcadmFace
         TextWriter output = options.IsQuiet ? TextWriter.Null : Console.Out;
         if (options.Problem is { } problem)
         {
-            await output.WriteLineAsync(problem);
+            output.WriteLine(problem);
             return Failed;
         }
 
         if (options.Action == ClusvcadmAction.Version)
         {
-            await output.WriteLineAsync($"clusvcadm version {Face.Version}");
+            output.WriteLine($"clusvcadm version {Face.Version}");
             return 0;
         }
 
@@ -41,13 +41,13 @@ internal static class ClusvcadmFace
         }
         catch (AccessRefusedException refusal)
         {
-            await output.WriteLineAsync(ResultCodeText.Of(ResultCode.Permission));
-            await Console.Error.WriteLineAsync($"  {refusal.Message}");
+            output.WriteLine(ResultCodeText.Of(ResultCode.Permission));
+            Console.Error.WriteLine($"  {refusal.Message}");
             return ExitCodeOf(ResultCode.Permission);
         }
         catch (NoAnswerException silence)
         {
-            await output.WriteLineAsync($"Could not connect to resource group manager: {silence.Message}");
+            output.WriteLine($"Could not connect to resource group manager: {silence.Message}");
             return Failed;
         }
     }
@@ -88,21 +88,21 @@ internal static class ClusvcadmFace
 
             if (options.Action == ClusvcadmAction.Migrate && cluster.Nodes.First(node => node.Name == found).State != NodeState.Online)
             {
-                await output.WriteLineAsync($"'{found}' is offline");
+                output.WriteLine($"'{found}' is offline");
                 return Failed;
             }
 
             target = found;
         }
 
-        await output.WriteAsync(Announcement(options, target));
+        output.Write(Announcement(options, target));
         await output.FlushAsync(cancellation);
         CommandReply reply = await UntilKnownAsync(api, options, target, cancellation);
         ResultCode result = reply.Result ?? ResultCode.Fail;
-        await output.WriteLineAsync(ResultCodeText.Of(result));
+        output.WriteLine(ResultCodeText.Of(result));
         if (Landing(options, target, reply) is { } landing)
         {
-            await output.WriteLineAsync(landing);
+            output.WriteLine(landing);
         }
 
         await ExplainAsync(options, result, reply);
@@ -146,7 +146,7 @@ internal static class ClusvcadmFace
             CommandReply reply = await api.SetLockAsync(isLock, request, WaitOnce, cancellation);
             if (reply.Result != ResultCode.Success)
             {
-                await output.WriteLineAsync($"{(isLock ? "Lock" : "Unlock")} operation failed: {ResultCodeText.Of(reply.Result ?? ResultCode.Again)}");
+                output.WriteLine($"{(isLock ? "Lock" : "Unlock")} operation failed: {ResultCodeText.Of(reply.Result ?? ResultCode.Again)}");
                 return Failed;
             }
         }
@@ -155,7 +155,7 @@ internal static class ClusvcadmFace
             isLock = (await api.GetClusterAsync(cancellation)).IsLocked;
         }
 
-        await output.WriteLineAsync($"Resource groups {(isLock ? "locked" : "unlocked")}");
+        output.WriteLine($"Resource groups {(isLock ? "locked" : "unlocked")}");
         return 0;
     }
 

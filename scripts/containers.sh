@@ -40,11 +40,13 @@ prepare_images() { # DIRECTORY
     return 1
   fi
   docker info >/dev/null 2>&1 || : >"$1/starts-docker"
+  # Without the mark by which processes of this run are ended: somebody else may use Docker by then.
+  local build=(env --unset=QUORATE_TEST_RUN timeout "$IMAGE_SECONDS_MAX" "$STANDINS")
   {
     # On a new machine apt has no lists yet, and the stand-ins' script reads the packages' address from them.
     apt-get indextargets 'Created-By: Packages' | grep -q . || apt-get update
-    # Without the mark by which processes of this run are ended: somebody else may use Docker by then.
-    env --unset=QUORATE_TEST_RUN timeout "$IMAGE_SECONDS_MAX" "$STANDINS"
+    # The script can fail after it has built an image, and a second run resumes with the next one.
+    "${build[@]}" || "${build[@]}"
   } >"$1/images.log" 2>&1 || {
     (($? != 124)) || die_with_log "$1/images.log" "building the base images timed out after $IMAGE_SECONDS_MAX s"
     tail -n 5 "$1/images.log" >&2

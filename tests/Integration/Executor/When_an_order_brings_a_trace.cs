@@ -82,14 +82,13 @@ public sealed class When_an_order_brings_a_trace : IAsyncLifetime, IAsyncDisposa
         using (Activity cause = Traces.Begin("cause", null)!) // recorded: the first line
         {
             trace = cause.TraceId;
-            // The recorder also receives the spans of other tests, so the name must be unique.
-            await _node.OrderAsync(NodeAction.Start, 1, _node.Configure(Flag.Replace("'one'", "'traced'", StringComparison.Ordinal)));
+            await _node.OrderAsync(NodeAction.Start, 1, _node.Configure(Flag));
         }
 
         System.IO.File.Delete(File);
         await _node.UntilAsync(() => !_node.Failures.IsEmpty, "the failure is told");
 
-        Activity failed = await spans.UntilAsync("the failure is a span", all => all.Find(span => span.DisplayName == "status failed ocf:traced"), ExecutingNode.Patience);
+        Activity failed = await spans.UntilAsync("the failure is a span", all => all.Find(span => span.DisplayName == "status failed ocf:one"), ExecutingNode.Patience);
         Assert.Equal(default, failed.ParentSpanId);
         Assert.NotEqual(trace, failed.TraceId);
         Assert.DoesNotContain(spans.All, span => span.TraceId == trace && span.DisplayName.StartsWith("agent monitor", StringComparison.Ordinal));

@@ -88,6 +88,8 @@ internal sealed class ServiceActor
     /// <summary>Works until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
+        // The checks are no part of the trace of the message that created this actor.
+        Activity.Current = null;
         if (Service.Running is { } inherited)
         {
             // The first work may be to stop what an earlier executor exported, with the locks of its clients.

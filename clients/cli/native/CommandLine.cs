@@ -200,6 +200,7 @@ internal static class CommandLine
     private static RootCommand Build(string[] args, Option<string?> tokenFile, AdminCommands admin)
     {
         RootCommand root = new(About) { tokenFile };
+        root.HelpName = "quorate"; // Some commands run in quorate-admin.
         (string Word, Func<Command> Create)[] all = [.. Subcommands, .. admin.Subcommands];
         var typed = Array.Find(all, candidate => args.Length > 0 && candidate.Word == args[0]);
         foreach (var (_, create) in typed.Create is null ? all : [typed])

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using RabbitMQ.Client;
@@ -73,6 +74,7 @@ public sealed class BrokerCheck(BusConnection bus, BusProbe probe, TimeProvider 
     private static async Task<ComponentView> CheckAsync(ConnectionFactory factory, AmqpTcpEndpoint node)
     {
         ComponentView broker = new() { Name = NameOf(node), State = ComponentState.Up };
+        long began = Stopwatch.GetTimestamp();
         try
         {
             await ConnectAsync(factory, node).WaitAsync(ConnectTimeout);
@@ -80,9 +82,11 @@ public sealed class BrokerCheck(BusConnection bus, BusProbe probe, TimeProvider 
         }
         catch (Exception failure) when (failure is TimeoutException or OperationCanceledException || RabbitMqHost.IsOutage(failure))
         {
+            // The library reports a silent broker with several types of exception. A refusal comes much sooner than its timeout.
             Exception cause = failure.GetBaseException();
-            string detail = cause is TimeoutException or OperationCanceledException ? TimedOut : cause.Message;
-            return broker with { State = ComponentState.Unreachable, Detail = detail };
+            bool isTimeout = cause is TimeoutException or OperationCanceledException
+                || Stopwatch.GetElapsedTime(began) > factory.HandshakeContinuationTimeout * 0.9;
+            return broker with { State = ComponentState.Unreachable, Detail = isTimeout ? TimedOut : cause.Message };
         }
     }
 

@@ -261,7 +261,13 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
         await tab.ExpectAsync("#services", "No service runs");
         File.Delete(Lab.FileCalled("pdu-is-broken"));
         await Lab.RunAsync("start", "n3");
-        await Lab.WaitForNodeAsync("n3", NodeState.Online, LabStory.StepTimeout);
+
+        // The node takes no service until the last attempt of the fence has ended.
+        await Lab.WaitAsync(
+            "n3 is online and healthy",
+            async () => (await Lab.ClusterAsync())?.Nodes.Single(node => node.Name.Value == "n3")
+                is { State: NodeState.Online, Problems: [] },
+            LabStory.StepTimeout);
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Service.Bus;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Telemetry;
 
 namespace Quorate.Executor.Service;
@@ -22,7 +23,7 @@ internal sealed class MessageRaiser(NodeName node, IExecutorBus bus, Instruments
     {
         MessageDefinition definition = MessageCatalogue.Of(message);
         string text = MessageText.Format(definition, values);
-        logger.Numbered(message, values);
+        logger.Catalogued(message, values);
         instruments.Raised(definition.Number, Component);
         bus.Publish(new MessageRaised
         {

@@ -2,7 +2,7 @@ using Quorate.Contracts;
 
 namespace Quorate.Scheduler.Service;
 
-/// <summary>The scheduler's log events, 1200 to 1299. <see cref="CatalogueLog"/> logs the numbered messages.</summary>
+/// <summary>The scheduler's log events, 1200 to 1299. <c>CatalogueLog</c> logs the numbered messages.</summary>
 internal static partial class Log
 {
     [LoggerMessage(EventId = 1200, Level = LogLevel.Information, Message = "{Service} epoch {Epoch}: {Reason} ({Cause})")]

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Catalogue;
-using Quorate.Scheduler.Service;
+using Quorate.Hosting.Logging;
 
 namespace Quorate.Tests.Integration.Scheduler;
 

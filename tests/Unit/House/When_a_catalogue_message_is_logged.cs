@@ -55,24 +55,6 @@ public sealed partial class When_a_catalogue_message_is_logged
                 .Select(same => $"{same.Key.Id}: {string.Join(", ", same.Select(method => method.Where))}"));
     }
 
-    /// <summary>These raise by the message's name, and an exception of the log would be what an operator reads instead.</summary>
-    [Theory]
-    [InlineData("services/executor/service")]
-    [InlineData("services/rmtab/service")]
-    public void Whatever_a_node_raises_has_a_method(string project)
-    {
-        string numbered = Path.Combine(Repository.Root, project, "NumberedLog.cs");
-        string[] logged = [.. Case().Matches(File.ReadAllText(numbered)).Select(match => match.Groups["name"].Value)];
-
-        // Log.cs has those that are logged by their own method and raised elsewhere.
-        var missing = Repository.Files(".cs")
-            .Where(file => Repository.Relative(file).StartsWith(project, StringComparison.Ordinal) && Path.GetFileName(file) is not ("NumberedLog.cs" or "Log.cs"))
-            .SelectMany(file => RaisedName().Matches(File.ReadAllText(file))).Select(match => match.Groups["name"].Value).Distinct().Except(logged);
-
-        Assert.NotEmpty(logged);
-        Findings.AssertNone($"Give these a case and a method in {project}/NumberedLog.cs.", missing);
-    }
-
     /// <summary>Without an id of its own, an event would be found by no number.</summary>
     [Fact]
     public void Every_method_says_its_id()
@@ -142,12 +124,6 @@ public sealed partial class When_a_catalogue_message_is_logged
 
     [GeneratedRegex(@"\(int\)\s*CatalogueMessage\.(?<name>\w+)")]
     private static partial Regex MessageName();
-
-    [GeneratedRegex(@"case CatalogueMessage\.(?<name>\w+):")]
-    private static partial Regex Case();
-
-    [GeneratedRegex(@"\bCatalogueMessage\.(?<name>\w+)")]
-    private static partial Regex RaisedName();
 
     [GeneratedRegex(@"EventId\s*=\s*(?<id>\w+)")]
     private static partial Regex EventId();

@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Telemetry;
 using Quorate.Rmtab.Service.MountPoints;
 
@@ -57,7 +58,7 @@ internal sealed class Announcer(RmtabSettings settings, IBusSender bus, MessageR
 
     private void Raise(RaisedMessage message, string text, ServiceName? service)
     {
-        logger.Numbered(message.Message, message.Arguments);
+        logger.Catalogued(message.Message, message.Arguments);
         // One that the bus does not take is in this node's log; nobody waits for it.
         _ = messages.TryRaiseAsync((int)message.Message, text, Component, service, settings.Node);
     }

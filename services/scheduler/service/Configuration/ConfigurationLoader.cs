@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorate.Contracts.Catalogue;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;

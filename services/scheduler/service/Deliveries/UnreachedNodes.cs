@@ -6,6 +6,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Telemetry;
 using Quorate.Scheduler.Core;

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry;

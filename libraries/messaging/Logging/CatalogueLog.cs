@@ -1,12 +1,13 @@
+using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Catalogue;
 
-namespace Quorate.Scheduler.Service;
+namespace Quorate.Hosting.Logging;
 
 /// <summary>Logs numbered messages. The event id, level, text and field names come from the catalogue.</summary>
 internal static class CatalogueLog
 {
     /// <summary>Logs a message with one value for each placeholder of its text, in order.</summary>
-    public static void Catalogued(this ILogger logger, CatalogueMessage message, IReadOnlyList<string> values)
+    public static void Catalogued(this ILogger logger, CatalogueMessage message, IReadOnlyList<object?> values)
     {
         MessageDefinition definition = MessageCatalogue.Of(message);
         LogLevel level = definition.Severity switch

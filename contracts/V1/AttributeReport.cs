@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>The part of a <see cref="NodeInventory"/> that exchanges attributes. Only a node that can run clones sends it.</summary>
+/// <summary>The content of an <see cref="AttributesReported"/>. Only a node that can run clones sends it.</summary>
 public sealed record AttributeReport
 {
     /// <summary>The <see cref="AttributeSnapshot.Version"/> that the node has; null asks for a snapshot in any case.</summary>

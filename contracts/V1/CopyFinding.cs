@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>What one node runs of a service. Part of <see cref="NodeInventory"/>.</summary>
+/// <summary>What one node runs of a service. Part of <see cref="CopiesSearched"/>.</summary>
 public sealed record CopyFinding
 {
     public required ServiceName Service { get; init; }

@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>A query from a scheduler to an executor, which responds in <see cref="NodeInventory.Inspection"/>.</summary>
+/// <summary>A query from a scheduler to an executor, which responds with <see cref="NodeInspected"/>.</summary>
 public sealed record InspectNode
 {
     /// <summary>Repeated in the response. The scheduler resends the query until its timeout of at most 30 s.</summary>
@@ -18,13 +18,13 @@ public sealed record InspectNode
     /// <summary>Requests the metadata of the OCF agent <c>PROVIDER:TYPE</c>, or with <c>*</c> the names of all.</summary>
     public string? Agent { get; init; }
 
-    /// <summary>Requests a search for running copies. The response is <see cref="NodeInventory.Findings"/>, not an inspection.</summary>
+    /// <summary>Carries a <see cref="SearchForCopies"/> instead of a query.</summary>
     public SearchRequest? Search { get; init; }
 
-    /// <summary>The services in <see cref="NodeInventory.Unmanaged"/> that the node is to stop. There is no response.</summary>
+    /// <summary>Carries a <see cref="StopCopies"/> instead of a query.</summary>
     public IReadOnlyList<ServiceName>? Strays { get; init; }
 
-    /// <summary>The current attributes, for a node that sends <see cref="NodeInventory.Attributes"/>. There is no response.</summary>
+    /// <summary>Carries an <see cref="AttributesChanged"/> instead of a query.</summary>
     public AttributeSnapshot? Attributes { get; init; }
 
     /// <summary>A configuration that is not active yet. Requests the installation check for its <see cref="Resources"/>.</summary>
@@ -33,9 +33,9 @@ public sealed record InspectNode
     /// <summary>The resources of <see cref="ConfigurationText"/> to check.</summary>
     public IReadOnlyList<ResourceCheck>? Resources { get; init; }
 
-    /// <summary>The services that are frozen now, and whose resources the node must not restart. There is no response.</summary>
+    /// <summary>Carries a <see cref="FreezesChanged"/> instead of a query.</summary>
     public IReadOnlyList<ServiceName>? Frozen { get; init; }
 
-    /// <summary>The services that are no longer frozen. There is no response.</summary>
+    /// <summary>The other part of <see cref="Frozen"/>.</summary>
     public IReadOnlyList<ServiceName>? Unfrozen { get; init; }
 }

@@ -56,7 +56,7 @@ public sealed record NodeHeartbeat : IJsonOnDeserialized
     /// <summary>True from joining until the node has run the <c>quorumd</c> heuristics, or has learned that there are none.</summary>
     public bool HeuristicsPending { get; init; }
 
-    /// <summary>True if the executor responds to <see cref="InspectNode.Search"/>. Always true.</summary>
+    /// <summary>True if the executor responds to <see cref="SearchForCopies"/>. Always true.</summary>
     public bool CanSearch { get; init; }
 
     /// <summary>True from a join with <c>--adopt</c> until the node runs nothing outside cluster control.</summary>

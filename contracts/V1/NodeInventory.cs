@@ -12,24 +12,24 @@ public sealed record NodeInventory
 
     public required IReadOnlyList<InventoryEntry> Services { get; init; }
 
-    /// <summary>True if the executor consumes <see cref="InspectNode"/>. An older one would dead-letter it.</summary>
+    /// <summary>True if the executor consumes <see cref="InspectNode"/>. Always true.</summary>
     public bool AcceptsInspection { get; init; }
 
-    /// <summary>Set in an additional inventory that responds to <see cref="InspectNode"/>.</summary>
+    /// <summary>Set in an additional inventory that carries a <see cref="NodeInspected"/>.</summary>
     public NodeInspection? Inspection { get; init; }
 
     /// <summary>Successful actions with output since the previous inventory.</summary>
     public IReadOnlyList<AgentRun>? Runs { get; init; }
 
-    /// <summary>Set in an additional inventory that responds to <see cref="InspectNode.Search"/>, wholly or in part.</summary>
+    /// <summary>Set in an additional inventory that carries a <see cref="CopiesSearched"/>.</summary>
     public IReadOnlyList<CopyFinding>? Findings { get; init; }
 
     /// <summary>The services that the node found outside cluster control and left for the scheduler to decide; null for none.</summary>
     public IReadOnlyList<ServiceName>? Unmanaged { get; init; }
 
-    /// <summary>The node's changes of attributes; null from a node that cannot run clones.</summary>
+    /// <summary>Carries an <see cref="AttributesReported"/>; null from a node that cannot run clones.</summary>
     public AttributeReport? Attributes { get; init; }
 
-    /// <summary>Set in an additional inventory after a periodic search. The next search replaces one that is lost.</summary>
+    /// <summary>Set in an additional inventory that carries a <see cref="StraysSurveyed"/>.</summary>
     public StraySurvey? Survey { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Asks a node whether it runs services that are about to start. Part of <see cref="InspectNode"/>; repeated if lost.</summary>
+/// <summary>The services of a <see cref="SearchForCopies"/>, which are about to start.</summary>
 public sealed record SearchRequest
 {
     /// <summary>The configuration that defines the resources to probe.</summary>

@@ -54,6 +54,13 @@ public sealed class EndpointBuilder
     public EndpointBuilder Handler<THandler, T>() where THandler : class, IMessageHandler<T> where T : class =>
         Add<THandler>((endpoint, services) => endpoint.Handler<T>(context => Consuming.PlainAsync<THandler, T>(context, services)));
 
+    /// <summary>Like <see cref="Handler"/>, for a type that arrives through the exchange of another, and needs no permission.</summary>
+    internal EndpointBuilder UnboundHandler<THandler, T>() where THandler : class, IMessageHandler<T> where T : class
+    {
+        _consumers.Add(static (endpoint, _) => endpoint.ConfigureMessageTopology<T>(enabled: false));
+        return Handler<THandler, T>();
+    }
+
     /// <summary>Answers queries of type <typeparamref name="T"/>, to whoever asked.</summary>
     public EndpointBuilder Query<THandler, T>() where THandler : class, IQueryHandler<T> where T : class, IQuery =>
         Add<THandler>((endpoint, services) => endpoint.Handler<T>(context => Consuming.QueryAsync<THandler, T>(context, services)));

@@ -55,7 +55,11 @@ public static class BusTraffic
         nameof(RequestMembership) => Published(nameof(RequestMembership), [Scheduler], [Quorum]),
         // No event for everybody: a cluster.conf holds the passwords of fence devices.
         nameof(ConfigurationPublished) => Published(nameof(ConfigurationPublished), [Scheduler], [Quorum, Scheduler, Executor]),
-        nameof(OperateService) or nameof(InspectNode) => new BusRoute(message.Name, [Scheduler], [Executor], IsSent: true),
+        // These are sent to the exchange of NodeInventory.
+        nameof(NodeInspected) or nameof(CopiesSearched) or nameof(StraysSurveyed) or nameof(AttributesReported) =>
+            new BusRoute(message.Name, [Executor], [Scheduler], IsSent: true),
+        nameof(OperateService) or nameof(InspectNode) or nameof(SearchForCopies) or nameof(StopCopies) or nameof(FreezesChanged)
+            or nameof(AttributesChanged) => new BusRoute(message.Name, [Scheduler], [Executor], IsSent: true),
         nameof(NotifyInstance) or nameof(InstanceNotified) => new BusRoute(message.Name, [Executor], [Executor], IsSent: true),
         nameof(HeartbeatAnswer) => new BusRoute(nameof(HeartbeatAnswer), [Quorum], [Executor], IsSent: true),
         // Answers to questions go to the queue that the asker named.

@@ -123,7 +123,7 @@ public static class SchedulerHost
         services.AddSingleton<ServiceTransitions>();
         services.AddSingleton<IBatchConsumer<OperationEnded>, ResultBatchConsumer>();
         services.AddSingleton<DatabaseSpeed>().AddSingleton<OperationProgress>();
-        services.AddSingleton<InventoryComparison>();
+        services.AddSingleton<ReportedEvents>().AddSingleton<InventoryComparison>();
         services.AddSingleton<EvaluationLoader>();
         services.AddSingleton<PlanApplier>();
         services.AddSingleton<AnswerWaiters>();
@@ -180,7 +180,11 @@ public static class SchedulerHost
         services.AddQuorateEndpoint(HintQueue, static endpoint => endpoint
             .Hints()
             .Handler<MembershipConsumer, MembershipChanged>()
-            .Handler<InventoryConsumer, NodeInventory>());
+            .Handler<NodeReportConsumer, NodeInventory>()
+            .UnboundHandler<NodeReportConsumer, NodeInspected>()
+            .UnboundHandler<NodeReportConsumer, CopiesSearched>()
+            .UnboundHandler<NodeReportConsumer, StraysSurveyed>()
+            .UnboundHandler<NodeReportConsumer, AttributesReported>());
         services.AddQuorateEndpoint(QueryQueue, static endpoint => endpoint
             .Hints()
             .BindsWhenPossible(typeof(GetCluster), typeof(GetService), typeof(GetHistory)) // observers can delete these exchanges

@@ -85,7 +85,7 @@ public sealed class When_a_node_is_searched : IAsyncDisposable
         await _node.UntilAsync(() => _node.Inventories.Any(inventory => inventory.Unmanaged?.Contains(Web) == true), "it is reported");
         (bool ran, bool? wasAdopting) = (Exists("first"), _node.Heartbeat?.IsAdopting);
 
-        await _node.SendAsync(new InspectNode { Id = "search", Strays = [Web] });
+        await _node.SendAsync(new StopCopies { Services = [Web] });
 
         await _node.UntilAsync(() => _node.Heartbeat is { IsAdopting: false }, "the adoption ends");
         Assert.Equal((true, true), (ran, wasAdopting));

@@ -108,7 +108,7 @@ public sealed class When_a_running_service_is_renamed : IAsyncLifetime, IAsyncDi
         await _node.OrderAsync(NodeAction.Start, 1, Configure("web", "web"));
         SearchRequest search = new() { ConfigurationDigest = Configure("shop", "shop"), Services = [new() { Service = Shop, Epoch = 1 }] };
 
-        await _node.SendAsync(new InspectNode { Id = "search", Search = search });
+        await _node.SendAsync(new SearchForCopies { Search = search });
         await _node.UntilAsync(() => _node.Inventories.Any(inventory => inventory.Findings is not null), "the search is answered");
         await _node.OrderAsync(NodeAction.Stop, 2, search.ConfigurationDigest);
 

@@ -63,7 +63,7 @@ public sealed class When_part_of_a_service_fails : IAsyncLifetime, IAsyncDisposa
         await node.UntilAsync(() => node.Inventories.Last().Services is [{ FailedResource: "ocf:x" }], "the failure is named");
 
         Assert.Equal(["start x"], await File.ReadAllLinesAsync($"{node.Root}/done"));
-        await node.SendAsync(new InspectNode { Id = "2", Unfrozen = [new("service:web")] });
+        await node.SendAsync(new FreezesChanged { Frozen = [], Unfrozen = [new("service:web")] });
         await node.UntilAsync(() => File.Exists($"{node.Root}/x.runs"), "the subtree is restarted");
         Assert.Empty(node.Failures);
     }

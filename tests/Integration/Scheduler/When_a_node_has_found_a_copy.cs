@@ -23,7 +23,9 @@ public sealed class When_a_node_has_found_a_copy() : A_scheduler(null)
         await RaisedAsync(1230);
         Assert.Matches("degraded.*n2 .systemd:mail", await VerdictAsync());
 
-        await Cluster.First.Bus.TryPublishAsync(inventory with { Sequence = 2, Survey = new() { Found = [], Absent = [copy.Service] } });
+        StraySurvey gone = new() { Found = [], Absent = [copy.Service] };
+        await Cluster.First.Bus.TrySendAsync(
+            new StraysSurveyed { Node = n2.Node, Incarnation = n2.Incarnation, Sequence = 2, Survey = gone }, nameof(NodeInventory));
         await RaisedAsync(1232);
         Assert.Contains("\"ok\"", await VerdictAsync(), StringComparison.Ordinal);
     }

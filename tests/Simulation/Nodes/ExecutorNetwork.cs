@@ -69,14 +69,19 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
         Subscription subscription = new(_cluster.Bus, _cluster.QueueOf(node, incarnation));
         _cluster.Bus.Consume(subscription.Queue, life, envelope => subscription.IsClosed ? Task.CompletedTask : envelope.Message switch
         {
-            HeartbeatAnswer answer => Take(answer, each => inbox.TakeAsync(each, default)),
-            OperateService order => inbox.TakeAsync(_mutations.Receive(order, incarnation), default),
-            QuorumDissolved dissolved => inbox.TakeAsync(dissolved, default),
-            InspectNode query => inbox.TakeAsync(query, default),
+            HeartbeatAnswer answer => Take(answer, inbox.Take),
+            OperateService order => Deliver(_mutations.Receive(order, incarnation)),
+            QuorumDissolved or InspectNode => Deliver(envelope.Message),
             _ => Task.CompletedTask,
         });
         inbox.Connected();
         return Task.FromResult<IAsyncDisposable>(subscription);
+
+        Task Deliver(object message)
+        {
+            inbox.Take(message);
+            return Task.CompletedTask;
+        }
     }
 
     /// <summary>Responses may come after the timeout that a real client has, which only makes a schedule harder.</summary>

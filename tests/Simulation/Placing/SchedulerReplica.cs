@@ -34,7 +34,7 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
     private readonly DatabaseSpeed _speed;
     private readonly EvaluationSignals _signals;
     private readonly ServiceTransitions _transitions;
-    private readonly InventoryComparison _inventories;
+    private readonly ReportedEvents _reports;
     private readonly AttributeHub _attributes;
     private readonly Func<CancellationToken, Task>[] _loops;
 
@@ -51,7 +51,7 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         _looks = new ArbiterLooks(this, new QuorateOptions(), time, Inline);
         _signals = new EvaluationSignals(time, Inline);
         _transitions = new ServiceTransitions(Machine, configuration, _looks, _signals, progress, _speed, time, Log<ServiceTransitions>());
-        _inventories = new InventoryComparison(_transitions, _looks, progress, time, Log<InventoryComparison>());
+        _reports = new ReportedEvents(new InventoryComparison(progress), _transitions, _looks, time, Log<ReportedEvents>());
         _attributes = new AttributeHub(_store, configuration, this, _signals, time, Log<AttributeHub>());
         PlanApplier applier = new(_store, _transitions, this, _looks, _signals);
         EvaluationLoader loader = new(configuration);
@@ -152,16 +152,17 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         {
             return;
         }
-        if (envelope.Message is NodeInventory reported)
+        object[] messages = [.. Carriers.Unwrap(envelope.Message)];
+        if (messages[0] is AttributesReported changes)
         {
-            await _attributes.ReceiveAsync(reported, CancellationToken.None);
+            await _attributes.ReceiveAsync(changes, CancellationToken.None);
         }
         try
         {
             await _store.RunAsync(work => envelope.Message switch
             {
                 MembershipChanged membership => work.OfferMembershipAsync(membership, _signals.MembershipChanged),
-                NodeInventory inventory => _inventories.CompareAsync(work, inventory),
+                NodeInventory => _reports.RaiseAsync(work, messages),
                 OperationEnded report => ConsumeAsync(work, report.Service, report),
                 ServiceStatusFailed report => ConsumeAsync(work, report.Service, report),
                 var command => ConsumeAsync(work, ((IServiceCommand)command).Service, command),

@@ -168,14 +168,14 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
         }
     }
 
-    public async Task<bool> OfferInventoryAsync(NodeInventory inventory, DateTimeOffset now)
+    public async Task<bool> OfferSequenceAsync(NodeName node, Incarnation incarnation, long sequence, DateTimeOffset now)
     {
-        string key = $"inventory/{inventory.Incarnation}";
-        if ((await work.LockAsync<NodeInventory>(key))?.Sequence >= inventory.Sequence)
+        string key = $"inventory/{incarnation}";
+        if ((await work.LockAsync<Tuple<long>>(key))?.Item1 >= sequence)
         {
             return false;
         }
-        work.Write(key, inventory);
+        work.Write(key, Tuple.Create(sequence));
         return true;
     }
 

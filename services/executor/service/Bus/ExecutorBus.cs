@@ -56,7 +56,7 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     public void Publish<T>(T message) where T : class
     {
         Channel<Func<CancellationToken, Task<bool>>> lane =
-            message is NodeInventory { Inspection: not null } or NodeInventory { Findings: not null } ? _inspections
+            Carriers.Unwrap(message).Any(part => part is NodeInspected or CopiesSearched) ? _inspections
             : message is NodeHeartbeat or NodeInventory ? _rhythm : _answers[LaneOf(message)];
         string? trace = Traces.Here;
         lane.Writer.TryWrite(cancellation => PublishAsync(message, trace, cancellation));
@@ -78,12 +78,16 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
             QueueNames.Executor(node, incarnation),
             endpoint => endpoint
                 .OfOneLife(QueueExpiry, inbox.Connected)
-                .On<OperateService>((order, _, stop) => inbox.TakeAsync(order, stop))
-                .On<HeartbeatAnswer>((answer, _, stop) => inbox.TakeAsync(answer, stop))
-                .On<ConfigurationPublished>((configuration, _, stop) => inbox.TakeAsync(configuration, stop))
-                .On<QuorumDissolved>((dissolved, _, stop) => inbox.TakeAsync(dissolved, stop))
-                .OnSent<InspectNode>((query, _, stop) => inbox.TakeAsync(query, stop))
-                .On<RmtabSynced>((synced, _, stop) => inbox.TakeAsync(synced, stop)),
+                .On(Handler<OperateService>(inbox.Take))
+                .On(Handler<HeartbeatAnswer>(inbox.Take))
+                .On(Handler<ConfigurationPublished>(inbox.Take))
+                .On(Handler<QuorumDissolved>(inbox.Take))
+                .On(Handler<RmtabSynced>(inbox.Take))
+                .OnSent(Handler<InspectNode>(inbox.Take))
+                .OnSent(Handler<SearchForCopies>(inbox.Take))
+                .OnSent(Handler<StopCopies>(inbox.Take))
+                .OnSent(Handler<FreezesChanged>(inbox.Take))
+                .OnSent(Handler<AttributesChanged>(inbox.Take)),
             RetryPause, cancellation);
 
     /// <inheritdoc/>

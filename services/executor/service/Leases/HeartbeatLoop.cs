@@ -1,10 +1,8 @@
-using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Leases;
-using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Sessions;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Timing;
@@ -16,8 +14,8 @@ namespace Quorate.Executor.Service.Leases;
 /// Nothing here waits for an agent, a broker or a slow replica.
 /// </summary>
 internal sealed class HeartbeatLoop(
-    SessionParts parts, GuardReport.Hello greeting, LeaseKeeper lease, Func<ImmutableArray<InventoryEntry>> inventory, FirstLease starts,
-    Action<string> rejected, AgentReports reports) : IDisposable
+    SessionParts parts, GuardReport.Hello greeting, LeaseKeeper lease, NodeReporter reporter, FirstLease starts,
+    Action<string> rejected) : IDisposable
 {
     /// <summary>HTTP heartbeats under way at a time; while so many hang, the bus carries them alone.</summary>
     private const int InFlightMax = 8;
@@ -55,9 +53,6 @@ internal sealed class HeartbeatLoop(
     private long _begunAt;
     private bool _isUnreachableTold;
     private bool _isRejected;
-
-    /// <summary>Travels with each inventory; null under a guard that cannot run clones.</summary>
-    public Clones.AttributeExchange? Attributes { get; set; }
 
     /// <summary>Beats until cancelled, or until goodbye is to be said.</summary>
     public async Task RunAsync(CancellationToken cancellation)
@@ -318,55 +313,10 @@ internal sealed class HeartbeatLoop(
         }
     }
 
-    /// <summary>Sends a response in an additional inventory, which is complete because an older scheduler may act on it.</summary>
-    public void Respond(NodeInspection inspection, IReadOnlyList<AgentRun>? runs)
-    {
-        if (lease.Current.IsAdmitted)
-        {
-            PublishInventory(parts.Clock.Now, inspection, runs);
-        }
-    }
-
-    /// <summary>Sends the findings of a search in an additional inventory.</summary>
-    public void Respond(IReadOnlyList<CopyFinding> findings) => PublishInventory(parts.Clock.Now, null, null, findings);
-
-    /// <summary>Sends the result of a periodic search in an additional inventory.</summary>
-    public void SendSurvey(StraySurvey survey) => PublishInventory(parts.Clock.Now, null, null, survey: survey);
-
-    /// <summary>Sends the node's changes of attributes in an additional inventory.</summary>
-    public void SendAttributes()
-    {
-        if (lease.Current.IsAdmitted && Attributes?.Report() is { } report)
-        {
-            PublishInventory(parts.Clock.Now, null, null, attributes: report with { IsAdditional = true });
-        }
-    }
-
     private void TellInventory()
     {
-        long now = parts.Clock.Now;
-        Volatile.Write(ref _lastInventory, now);
-        PublishInventory(now, null, reports.Take());
-    }
-
-    private void PublishInventory(
-        long now, NodeInspection? inspection, IReadOnlyList<AgentRun>? runs, IReadOnlyList<CopyFinding>? findings = null,
-        AttributeReport? attributes = null, StraySurvey? survey = null)
-    {
-        parts.Bus.Publish(new NodeInventory
-        {
-            Node = greeting.Node,
-            Incarnation = greeting.Incarnation,
-            Sequence = now,
-            Services = inventory(),
-            AcceptsInspection = true,
-            Inspection = inspection,
-            Runs = runs,
-            Findings = findings,
-            Survey = survey,
-            Attributes = attributes ?? Attributes?.Report(),
-            Unmanaged = parts.Adoption.Unmanaged,
-        });
+        Volatile.Write(ref _lastInventory, parts.Clock.Now);
+        reporter.SendInventory();
     }
 
     private bool MayTell()

@@ -28,6 +28,7 @@ internal sealed class ExecutorSession : IDisposable
     private readonly ActorRegistry _actors;
     private readonly Unfencing _unfencing;
     private readonly AgentReports _reports;
+    private readonly NodeReporter _reporter;
     private readonly HeartbeatLoop _heartbeats;
     private readonly OperationRecorder _recorder;
     private readonly HandOverWait _handOver;
@@ -46,21 +47,22 @@ internal sealed class ExecutorSession : IDisposable
         _actors = new(_work, CreateActor);
         _unfencing = new(parts, _greeting.Node, Incarnation, _lease);
         _reports = new(_greeting.Node, parts.Messages, service => _store.Find(service)?.Order.Epoch ?? 0, parts.Clock);
-        _heartbeats = new(parts, _greeting, _lease, Inventory, firstLease, reason => EndIncarnation(reason, isQuorumLost: false), _reports);
+        _reporter = new(parts, _greeting, _lease, Inventory, _reports);
+        _heartbeats = new(parts, _greeting, _lease, _reporter, firstLease, reason => EndIncarnation(reason, isQuorumLost: false));
         FactStore facts = new(_store, _work.Gate, _actors.Find, _heartbeats.TellAgain);
         _recorder = new(parts, _work, _store, facts, _actors, _heartbeats);
         _handOver = new(parts.Guard, parts.Clock, _lease, firstLease, _store, _actors);
         _joining = new(parts, _greeting, _work, _lease, _actors, _heartbeats.TellAgain);
         _reserver = new(parts, _greeting);
         _context = CreateContext(facts);
-        _heartbeats.Attributes = _context.Agents.Clones?.Exchange;
+        _reporter.Attributes = _context.Agents.Clones?.Exchange;
 
         OperationIntake operations = new(parts, _greeting, _work, _lease, firstLease, _store, facts, _actors, _handOver.NoteProgress);
-        CopySearches searches = new(LoadAsync, _actors.FindCopyAsync, _heartbeats.Respond, parts.Clock);
-        NodeInspector inspector = new(parts, _greeting, _reports, _heartbeats.Respond, IsManaged, _reserver);
+        CopySearches searches = new(LoadAsync, _actors.FindCopyAsync, _reporter.SendFindings, parts.Clock);
+        NodeInspector inspector = new(parts, _greeting, _reports, _reporter.SendInspection, IsManaged, _reserver);
         _inbox = new(
-            _heartbeats, _lease, operations, _recorder, parts.Configurations, _reserver, _context.Exports, searches, _joining, inspector,
-            _work.Token);
+            _heartbeats, _reporter, _lease, operations, _recorder, parts.Configurations, _reserver, _context.Exports, searches, _joining,
+            inspector, _work.Token);
         Restored.Resume(hello, _store, _actors, parts.Clock);
     }
 
@@ -190,7 +192,7 @@ internal sealed class ExecutorSession : IDisposable
         }
 
         LocalAttributes empty = LocalAttributes.Empty(_greeting.Node, Incarnation);
-        AttributeExchange exchange = new(_parts.Disk, file, empty, _heartbeats.SendAttributes, _parts.Clock, _parts.Logger);
+        AttributeExchange exchange = new(_parts.Disk, file, empty, _reporter.SendAttributes, _parts.Clock, _parts.Logger);
         LocalInstances instances = new(exchange, _actors.All, _parts.Guard);
         NoticeQueue queue = new(exchange, instances, _parts.Clock, _parts.Logger);
         return new(exchange, instances, new(exchange, queue, _parts.Bus, _parts.Clock, _parts.Logger), name => _store.Find(name)?.Order);
@@ -206,7 +208,7 @@ internal sealed class ExecutorSession : IDisposable
         await _joining.BeginAsync(cancellation);
         if (_parts.Settings.StrayCheckInterval is { } interval)
         {
-            _work.Add(new StrayWatch(_parts, _reports, IsManaged, LoadActiveAsync, _heartbeats.SendSurvey).RunAsync(interval, _work.Token));
+            _work.Add(new StrayWatch(_parts, _reports, IsManaged, LoadActiveAsync, _reporter.SendSurvey).RunAsync(interval, _work.Token));
         }
 
         await _heartbeats.RunAsync(cancellation);

@@ -20,9 +20,10 @@ internal sealed class AttributeHub(
 {
     private readonly OutageLog _outage = new(logger, "Storing attributes", time);
 
-    public async Task ReceiveAsync(NodeInventory inventory, CancellationToken ct)
+    public async Task ReceiveAsync(AttributesReported message, CancellationToken ct)
     {
-        if (inventory.Attributes is not { } report || (!configuration.Current.UsesAttributes && report.Writes.Count == 0))
+        AttributeReport report = message.Report;
+        if (!configuration.Current.UsesAttributes && report.Writes.Count == 0)
         {
             return;
         }
@@ -30,18 +31,18 @@ internal sealed class AttributeHub(
         try
         {
             Outcome outcome = await ChangeAsync(
-                (table, membership) => table.Take(inventory.Node, inventory.Incarnation, report.Writes, membership), ct);
-            if (!outcome.IsChanged && outcome.Membership.OnlineIncarnation(inventory.Node) == inventory.Incarnation
+                (table, membership) => table.Take(message.Node, message.Incarnation, report.Writes, membership), ct);
+            if (!outcome.IsChanged && outcome.Membership.OnlineIncarnation(message.Node) == message.Incarnation
                 && (report.Version, report.Generation) != (outcome.Table.Version, outcome.Membership.Generation))
             {
-                await SendAsync(outcome, inventory.Node, ct);
+                await SendAsync(outcome, message.Node, ct);
             }
 
             _outage.Succeeded();
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
         {
-            _outage.Failed(failure).AttributesNotStored(inventory.Node.Value, failure.Message);
+            _outage.Failed(failure).AttributesNotStored(message.Node.Value, failure.Message);
         }
     }
 
@@ -90,7 +91,7 @@ internal sealed class AttributeHub(
 
     private Task SendAsync(Outcome outcome, NodeName node, CancellationToken ct) =>
         outcome.Membership.OnlineIncarnation(node) is not { } incarnation ? Task.CompletedTask : bus.AskAsync(
-            new InspectNode { Id = "attributes", Attributes = outcome.Table.Snapshot(outcome.Membership) },
+            Carriers.Wrap(new AttributesChanged { Snapshot = outcome.Table.Snapshot(outcome.Membership) }),
             QueueNames.ToExecutor(node, incarnation), ct);
 
     public sealed record Outcome(AttributeTable Table, MembershipView Membership, bool IsChanged);

@@ -1,65 +1,19 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
-using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Service.Deadlines;
-using Quorate.Scheduler.Service.Evaluation;
-using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Consumers;
 
 /// <summary>Compares a node's inventory with the rows (rule S13). Only services that may disagree with it are locked.</summary>
-/// <remarks>Only the newest inventory counts. That also filters duplicates, so inventories need no inbox rows.</remarks>
-internal sealed class InventoryComparison(
-    ServiceTransitions transitions, ArbiterLooks looks, OperationProgress progress, TimeProvider time, ILogger<InventoryComparison> logger)
+internal sealed class InventoryComparison(OperationProgress progress)
 {
     /// <summary>So few operations are cheaper to resend than to look up in the outbox.</summary>
     private const int UncheckedResendsMax = 8;
 
-    /// <returns>False for an outdated or duplicate inventory.</returns>
-    public async Task<bool> CompareAsync(ISchedulerTransaction work, NodeInventory inventory)
-    {
-        bool isNewest = await work.OfferInventoryAsync(inventory, time.GetUtcNow());
-        List<(ServiceName Service, ServiceEvent Event)> reports = isNewest ? await FindDifferencesAsync(work, inventory) : [];
-        if (isNewest && inventory.Survey is { } survey)
-        {
-            reports.AddRange(await FindStraysAsync(work, inventory, survey));
-        }
-
-        // A finding names its search, so it counts even if a later inventory has overtaken it.
-        reports.AddRange((inventory.Findings ?? []).Select(finding =>
-            (finding.Service, (ServiceEvent)new ServiceEvent.CopySearched(inventory.Node, inventory.Incarnation, finding))));
-        ILookup<ServiceName, ServiceEvent> events = reports.ToLookup(report => report.Service, report => report.Event);
-        List<ServiceSaga> sagas = [];
-        if (events.Count > 0 && await work.LockAsync(events.Select(group => group.Key)) is { Count: > 0 } rows)
-        {
-            MembershipView membership = await looks.ReadVerifiedAsync(work);
-            sagas = [.. rows.Select(row => transitions.Open(row, membership))];
-            foreach (ServiceSaga saga in sagas)
-            {
-                foreach (ServiceEvent report in events[saga.Record.Name])
-                {
-                    string cause = report is ServiceEvent.CopySearched ? $"search of {inventory.Node}" : $"inventory of {inventory.Node}";
-                    await transitions.RaiseAsync(saga, new SagaInput(cause, report));
-                }
-            }
-            await transitions.SaveAsync(work, sagas);
-        }
-        if (!sagas.Exists(saga => saga.HasWrites))
-        {
-            // Losing this commit is the same as losing the inventory.
-            work.Wait = CommitWait.None;
-        }
-        foreach (RowUnreadableException broken in work.Unreadable.DistinctBy(broken => broken.Service))
-        {
-            logger.InventorySkips(broken.Service, broken.Message);
-        }
-        return isNewest;
-    }
-
-    private async Task<List<(ServiceName, ServiceEvent)>> FindDifferencesAsync(ISchedulerTransaction work, NodeInventory inventory)
+    public async Task<List<(ServiceName, ServiceEvent)>> FindDifferencesAsync(ISchedulerTransaction work, NodeInventory inventory)
     {
         progress.Note(inventory);
         Dictionary<ServiceName, InventoryEntry> entries = inventory.Services.ToDictionary(entry => entry.Service);
@@ -87,15 +41,6 @@ internal sealed class InventoryComparison(
             .. (inventory.Unmanaged ?? []).Select(name => (name, (ServiceEvent)new ServiceEvent.CopyReported(node, incarnation))),
         ];
     }
-
-    /// <summary>The end of a round concerns every known copy, because a node that is offline cannot withdraw its report.</summary>
-    private static async Task<IEnumerable<(ServiceName, ServiceEvent)>> FindStraysAsync(
-        ISchedulerTransaction work, NodeInventory inventory, StraySurvey survey) =>
-        from name in (survey is { Found.Count: > 0, Absent.Count: 0 } ? [] : await work.ReadAllAsync())
-            .Where(row => row.Record.Strays is not null).Select(row => row.Record.Name).Union(survey.Found.Select(copy => copy.Service))
-        let found = survey.Found.FirstOrDefault(copy => copy.Service == name)
-        select (name, (ServiceEvent)new ServiceEvent.StraySurveyed(
-            inventory.Node, inventory.Incarnation, found?.Resources ?? (survey.Absent.Contains(name) ? [] : null)));
 
     private static bool AwaitsInventory(ServiceRecord record) =>
         record is { IsFlapping: true } or { Hold.Interrupted: not null } or { Pending.AwaitsDelivery: true };

@@ -10,6 +10,7 @@ using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Diagnostics;
@@ -61,45 +62,48 @@ internal sealed class NodeInspections(
         return null;
     }
 
-    /// <summary>Stores the diagnostic parts of an inventory. An ordinary inventory causes no write.</summary>
-    public async Task ReceiveAsync(NodeInventory inventory, CancellationToken ct)
-    {
-        bool isRegistered = _registered.GetValueOrDefault(inventory.Node) == inventory.Incarnation;
-        if (!inventory.AcceptsInspection || (isRegistered && inventory is { Runs: null, Inspection: null }))
-        {
-            return;
-        }
+    /// <summary>Registers the node for queries, and stores the output of its agents. Most inventories cause no write.</summary>
+    public Task ReceiveAsync(NodeInventory inventory, CancellationToken ct) =>
+        !inventory.AcceptsInspection || (inventory.Runs is null && _registered.GetValueOrDefault(inventory.Node) == inventory.Incarnation)
+            ? Task.CompletedTask
+            : StoreAsync(inventory.Node, inventory.Incarnation, inventory.Runs, response: null, ct);
 
+    public Task ReceiveAsync(NodeInspected message, CancellationToken ct) =>
+        StoreAsync(message.Node, message.Incarnation, message.Runs, message.Inspection, ct);
+
+    private async Task StoreAsync(
+        NodeName name, Incarnation incarnation, IReadOnlyList<AgentRun>? runs, NodeInspection? response, CancellationToken ct)
+    {
+        (string node, long at) = (name.Value, time.GetUtcNow().ToUnixTimeMilliseconds());
         try
         {
-            await units.Create().RunAsync((work, token) => StoreAsync(work, inventory, token), ct);
-            _registered[inventory.Node] = inventory.Incarnation;
+            await units.Create().RunAsync(WriteAsync, ct);
+            _registered[name] = incarnation;
             _outage.Succeeded();
         }
-        catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
+        catch (Exception failure) when (PeriodicLoop.IsDatabaseOutage(failure))
         {
             // Not retried, because membership changes arrive through the same queue.
-            _outage.Failed(failure).DiagnosticsNotStored(inventory.Node.Value, failure.Message);
-        }
-    }
-
-    private async Task StoreAsync(UnitOfWork work, NodeInventory inventory, CancellationToken ct)
-    {
-        (string node, long at) = (inventory.Node.Value, time.GetUtcNow().ToUnixTimeMilliseconds());
-        await work.Connection.ExecuteAsync(new CommandDefinition(
-            "INSERT INTO scheduler_inspectable (node, incarnation, at) VALUES (@node, @incarnation, @at) ON CONFLICT DO NOTHING",
-            new { node, incarnation = inventory.Incarnation.Value, at }, work.Transaction, cancellationToken: ct));
-        foreach (AgentRun run in inventory.Runs ?? [])
-        {
-            await AgentRunStore.AddAsync(work, run, ct);
+            _outage.Failed(failure).DiagnosticsNotStored(node, failure.Message);
         }
 
-        if (inventory.Inspection is { } response)
+        async Task WriteAsync(UnitOfWork work, CancellationToken token)
         {
             await work.Connection.ExecuteAsync(new CommandDefinition(
-                "INSERT INTO scheduler_inspection (id, node, at, document) VALUES (@Id, @node, @at, @document) ON CONFLICT DO NOTHING",
-                new { response.Id, node, at, document = JsonSerializer.Serialize(response, SchedulerJson.Options) },
-                work.Transaction, cancellationToken: ct));
+                "INSERT INTO scheduler_inspectable (node, incarnation, at) VALUES (@node, @incarnation, @at) ON CONFLICT DO NOTHING",
+                new { node, incarnation = incarnation.Value, at }, work.Transaction, cancellationToken: token));
+            foreach (AgentRun run in runs ?? [])
+            {
+                await AgentRunStore.AddAsync(work, run, token);
+            }
+
+            if (response is not null)
+            {
+                await work.Connection.ExecuteAsync(new CommandDefinition(
+                    "INSERT INTO scheduler_inspection (id, node, at, document) VALUES (@Id, @node, @at, @document) ON CONFLICT DO NOTHING",
+                    new { response.Id, node, at, document = JsonSerializer.Serialize(response, SchedulerJson.Options) },
+                    work.Transaction, cancellationToken: token));
+            }
         }
     }
 

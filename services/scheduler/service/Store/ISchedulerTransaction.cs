@@ -89,7 +89,7 @@ internal interface ISchedulerTransaction
     Task WriteAsync(IReadOnlyList<ServiceSaga> sagas);
 
     /// <inheritdoc cref="InventorySequences.OfferAsync"/>
-    Task<bool> OfferInventoryAsync(NodeInventory inventory, DateTimeOffset now);
+    Task<bool> OfferSequenceAsync(NodeName node, Incarnation incarnation, long sequence, DateTimeOffset now);
 
     Task<OperationRow?> FindCommandAsync(string requestId);
 

@@ -1,5 +1,5 @@
 using Dapper;
-using Quorate.Contracts.V1;
+using Quorate.Contracts;
 using Quorate.Hosting.Outbox;
 
 namespace Quorate.Scheduler.Service.Store;
@@ -15,13 +15,14 @@ internal static class InventorySequences
 
     /// <summary>Notes an inventory, and locks its incarnation's row, so that two of one node are compared one after the other.</summary>
     /// <returns>False when a newer one, or this one, was seen before: do nothing.</returns>
-    public static async Task<bool> OfferAsync(UnitOfWork uow, NodeInventory inventory, DateTimeOffset now, CancellationToken ct)
+    public static async Task<bool> OfferAsync(
+        UnitOfWork uow, NodeName node, Incarnation incarnation, long sequence, DateTimeOffset now, CancellationToken ct)
     {
         var row = new
         {
-            node = inventory.Node.Value,
-            incarnation = inventory.Incarnation.Value,
-            sequence = inventory.Sequence,
+            node = node.Value,
+            incarnation = incarnation.Value,
+            sequence,
             now = now.ToUnixTimeMilliseconds(),
             before = (now - Retention).ToUnixTimeMilliseconds(),
         };

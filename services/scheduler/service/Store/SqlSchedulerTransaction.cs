@@ -130,8 +130,8 @@ internal sealed class SqlSchedulerTransaction(
 
     public Task WriteAsync(IReadOnlyList<ServiceSaga> sagas) => writer.WriteAsync(work, sagas, ct);
 
-    public Task<bool> OfferInventoryAsync(NodeInventory inventory, DateTimeOffset now) =>
-        InventorySequences.OfferAsync(work, inventory, now, ct);
+    public Task<bool> OfferSequenceAsync(NodeName node, Incarnation incarnation, long sequence, DateTimeOffset now) =>
+        InventorySequences.OfferAsync(work, node, incarnation, sequence, now, ct);
 
     public Task<OperationRow?> FindCommandAsync(string requestId) => OperationStore.FindAsync(work, requestId, ct);
 

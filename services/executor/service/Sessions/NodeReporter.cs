@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using Quorate.Contracts.V1;
+using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Service.Clones;
+using Quorate.Executor.Service.Diagnostics;
+using Quorate.Executor.Service.Leases;
+using Quorate.Hosting.Bus;
+
+namespace Quorate.Executor.Service.Sessions;
+
+/// <summary>Publishes the inventory of an incarnation, and its other reports to the schedulers. Any of them may be lost.</summary>
+internal sealed class NodeReporter(
+    SessionParts parts, GuardReport.Hello greeting, LeaseKeeper lease, Func<ImmutableArray<InventoryEntry>> services, AgentReports reports)
+{
+    /// <summary>Its report is repeated with each inventory. Null under a guard that cannot run clones.</summary>
+    public AttributeExchange? Attributes { get; set; }
+
+    public void SendInventory() => parts.Bus.Publish(Inventory() with { Runs = reports.Take() });
+
+    public void SendInspection(NodeInspection inspection, IReadOnlyList<AgentRun>? runs)
+    {
+        if (lease.Current.IsAdmitted)
+        {
+            Send(new NodeInspected { Node = greeting.Node, Incarnation = greeting.Incarnation, Inspection = inspection, Runs = runs });
+        }
+    }
+
+    public void SendFindings(IReadOnlyList<CopyFinding> findings) =>
+        Send(new CopiesSearched { Node = greeting.Node, Incarnation = greeting.Incarnation, Findings = findings });
+
+    public void SendSurvey(StraySurvey survey) =>
+        Send(new StraysSurveyed { Node = greeting.Node, Incarnation = greeting.Incarnation, Sequence = parts.Clock.Now, Survey = survey });
+
+    public void SendAttributes()
+    {
+        if (lease.Current.IsAdmitted && Attributes?.Report() is { } report)
+        {
+            Send(new AttributesReported { Node = greeting.Node, Incarnation = greeting.Incarnation, Report = report });
+        }
+    }
+
+    private void Send(object report) => parts.Bus.Publish(Carriers.Wrap(report, Inventory()));
+
+    private NodeInventory Inventory() => new()
+    {
+        Node = greeting.Node,
+        Incarnation = greeting.Incarnation,
+        Sequence = parts.Clock.Now,
+        Services = services(),
+        AcceptsInspection = true,
+        Attributes = Attributes?.Report(),
+        Unmanaged = parts.Adoption.Unmanaged,
+    };
+}

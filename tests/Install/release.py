@@ -40,7 +40,7 @@ def select(names: Sequence[str] = (), layout: str | None = None, areas: Sequence
     paths = [os.path.relpath(ROOT / area, ROOT) for area in areas]
     if unknown := [name for name in names if not any(is_named(story, name) for story in CATALOGUE)]:
         raise Failure(f"no story is called {', '.join(unknown)}; see ./test --release --all --list")
-    if unknown := [path for path in paths if not (ROOT / path).exists()]:
+    if unknown := [path for path in paths if path.startswith("..") or not (ROOT / path).exists()]:
         raise Failure(f"the source has no {', '.join(unknown)}")
     if not all(any(covers(story, path) for story in CATALOGUE) for path in paths):
         paths = []
@@ -90,7 +90,8 @@ def parse_arguments() -> argparse.Namespace:
         epilog="The exit status is 0 if all selected stories have passed on this build. A failure in a rotation does not change it.")
     parser.add_argument("names", nargs="*", metavar="NAME", help="of any tier, such as pair/cut, pair, cut or 'kill-*' (default: the gate)")
     parser.add_argument("--layout", choices=LAYOUTS, help="only the stories of this layout")
-    parser.add_argument("--area", nargs="+", action="extend", default=[], metavar="PATH", help="only those that cover one of these paths")
+    parser.add_argument("--area", nargs="+", action="extend", default=[], metavar="PATH",
+                        help="only those that cover one of these paths; a path that no story covers selects all")
     parser.add_argument("--seed", type=int, default=1, help="chooses the machines and the durations of the faults (default: 1)")
     scopes = parser.add_mutually_exclusive_group()
     scopes.add_argument("--all", action="store_true", help="also the stories outside the gate")

@@ -84,7 +84,7 @@ class Catalogue(unittest.TestCase):
         self.assertEqual(CATALOGUE, select(areas=["Directory.Packages.props"]))
 
     def test_a_misspelled_or_empty_selection_is_an_error(self):
-        for arguments in (["cut", "cutt"],), ([], None, ["services/qourum"]), (["cold-start"], "three"):
+        for arguments in (["cut", "cutt"],), ([], None, ["services/qourum"]), ([], None, ["/etc"]), (["cold-start"], "three"):
             self.assertRaises(Failure, select, *arguments)
 
     def test_a_seed_repeats_a_storm_that_draws_every_fault(self):

@@ -38,7 +38,7 @@ public sealed class When_everything_goes_wrong
     public void No_rule_is_violated_with_clones() => Play(Schedule.FirstCloneSeed, 20);
 
     [Fact]
-    public void Nor_while_no_instance_has_a_score() => Play(1_500_001, 1, "its agent has set no promotion score");
+    public void Nor_while_no_instance_has_a_score() => Play(1_500_041, 1, "its agent has set no promotion score");
 
     [Fact]
     public void Nor_while_a_node_with_a_fabric_device_waits_for_a_grant()

@@ -15,6 +15,9 @@ public static class QueueNames
     /// <summary>The queue of the schedulers' replicas for questions.</summary>
     public const string SchedulerQueries = "scheduler.queries.v1";
 
+    /// <summary>The queue of the schedulers' replicas for drains and rolls.</summary>
+    internal const string SchedulerMaintenance = "scheduler.maintenance.v1";
+
     /// <summary>The queue of quorum's replicas for what is said again anyway.</summary>
     public const string QuorumHints = "quorum.hints.v1";
 

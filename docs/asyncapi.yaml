@@ -62,6 +62,20 @@ channels:
           durable: true
           autoDelete: false
         bindingVersion: 0.3.0
+  CancelRoll:
+    address: CancelRoll
+    messages:
+      CancelRoll:
+        $ref: '#/components/messages/CancelRoll'
+    bindings:
+      amqp:
+        is: routingKey
+        exchange:
+          name: CancelRoll
+          type: fanout
+          durable: true
+          autoDelete: false
+        bindingVersion: 0.3.0
   ConfirmServiceStopped:
     address: ConfirmServiceStopped
     messages:
@@ -216,6 +230,20 @@ channels:
           durable: true
           autoDelete: false
         bindingVersion: 0.3.0
+  ResumeRoll:
+    address: ResumeRoll
+    messages:
+      ResumeRoll:
+        $ref: '#/components/messages/ResumeRoll'
+    bindings:
+      amqp:
+        is: routingKey
+        exchange:
+          name: ResumeRoll
+          type: fanout
+          durable: true
+          autoDelete: false
+        bindingVersion: 0.3.0
   SetMaintenance:
     address: SetMaintenance
     messages:
@@ -226,6 +254,20 @@ channels:
         is: routingKey
         exchange:
           name: SetMaintenance
+          type: fanout
+          durable: true
+          autoDelete: false
+        bindingVersion: 0.3.0
+  StartRoll:
+    address: StartRoll
+    messages:
+      StartRoll:
+        $ref: '#/components/messages/StartRoll'
+    bindings:
+      amqp:
+        is: routingKey
+        exchange:
+          name: StartRoll
           type: fanout
           durable: true
           autoDelete: false
@@ -525,6 +567,18 @@ operations:
         $ref: '#/channels/answers'
       messages:
       - $ref: '#/channels/answers/messages/CommandAnswered'
+  CancelRoll:
+    action: receive
+    channel:
+      $ref: '#/channels/CancelRoll'
+    summary: End a roll. Its current node stays drained, and a running command continues. The response is CommandAnswered.
+    reply:
+      address:
+        location: $message.header#/replyTo
+      channel:
+        $ref: '#/channels/answers'
+      messages:
+      - $ref: '#/channels/answers/messages/CommandAnswered'
   ConfirmServiceStopped:
     action: receive
     channel:
@@ -657,11 +711,35 @@ operations:
         $ref: '#/channels/answers'
       messages:
       - $ref: '#/channels/answers/messages/CommandAnswered'
+  ResumeRoll:
+    action: receive
+    channel:
+      $ref: '#/channels/ResumeRoll'
+    summary: Continue a paused roll. A command that has failed is not repeated. The response is CommandAnswered.
+    reply:
+      address:
+        location: $message.header#/replyTo
+      channel:
+        $ref: '#/channels/answers'
+      messages:
+      - $ref: '#/channels/answers/messages/CommandAnswered'
   SetMaintenance:
     action: receive
     channel:
       $ref: '#/channels/SetMaintenance'
     summary: Turn maintenance mode on or off. In maintenance mode, services keep running without a lease, and failure detection, automatic recovery and automatic fencing are suspended. CommandAnswered is sent when all online nodes have confirmed, and lists the offline nodes; otherwise it is sent after 30 s and lists the nodes that did not confirm. Idempotent.
+    reply:
+      address:
+        location: $message.header#/replyTo
+      channel:
+        $ref: '#/channels/answers'
+      messages:
+      - $ref: '#/channels/answers/messages/CommandAnswered'
+  StartRoll:
+    action: receive
+    channel:
+      $ref: '#/channels/StartRoll'
+    summary: 'Take each node in turn: drain it, run a command, reboot it, wait for it, and bring its services back. The response, CommandAnswered, says whether the roll has begun. GetCluster with the view roll shows its progress.'
     reply:
       address:
         location: $message.header#/replyTo
@@ -874,6 +952,16 @@ components:
           service: service:web
           node: n2
           seconds: 3
+    CancelRoll:
+      name: CancelRoll
+      summary: End a roll. Its current node stays drained, and a running command continues. The response is CommandAnswered.
+      contentType: application/json
+      payload:
+        $ref: '#/components/schemas/CancelRoll'
+      examples:
+      - payload:
+          requestId: relocate-web-1
+          expiresAt: 2026-01-31T12:01:00+00:00
     ConfirmServiceStopped:
       name: ConfirmServiceStopped
       summary: 'Confirm that a service with an unverified stop is not running on Node, so that it may start on any node. Check first: if it is still running, shared data can be corrupted. The response is CommandAnswered.'
@@ -922,6 +1010,7 @@ components:
           expiresAt: 2026-01-31T12:01:00+00:00
           node: n2
           allowsRestart: true
+          isForced: true
     EnableService:
       name: EnableService
       summary: Start the service on Node or on the best node, like clusvcadm -e. The response is CommandAnswered.
@@ -1012,6 +1101,16 @@ components:
           node: n2
           isRolling: true
           resource: ip:10.0.0.1
+    ResumeRoll:
+      name: ResumeRoll
+      summary: Continue a paused roll. A command that has failed is not repeated. The response is CommandAnswered.
+      contentType: application/json
+      payload:
+        $ref: '#/components/schemas/ResumeRoll'
+      examples:
+      - payload:
+          requestId: relocate-web-1
+          expiresAt: 2026-01-31T12:01:00+00:00
     SetMaintenance:
       name: SetMaintenance
       summary: Turn maintenance mode on or off. In maintenance mode, services keep running without a lease, and failure detection, automatic recovery and automatic fencing are suspended. CommandAnswered is sent when all online nodes have confirmed, and lists the offline nodes; otherwise it is sent after 30 s and lists the nodes that did not confirm. Idempotent.
@@ -1023,6 +1122,22 @@ components:
           requestId: relocate-web-1
           expiresAt: 2026-01-31T12:01:00+00:00
           isOn: true
+    StartRoll:
+      name: StartRoll
+      summary: 'Take each node in turn: drain it, run a command, reboot it, wait for it, and bring its services back. The response, CommandAnswered, says whether the roll has begun. GetCluster with the view roll shows its progress.'
+      contentType: application/json
+      payload:
+        $ref: '#/components/schemas/StartRoll'
+      examples:
+      - payload:
+          requestId: relocate-web-1
+          expiresAt: 2026-01-31T12:01:00+00:00
+          command: command in words
+          reboots: true
+          nodes:
+          - n2
+          timeLimitSeconds: 3
+          isForced: true
     StopService:
       name: StopService
       summary: Stop the service until a node joins or leaves, or until it is enabled, like clusvcadm -s. The response is CommandAnswered.
@@ -1175,6 +1290,7 @@ components:
             incarnation: 3f2a9c51-1
             since: 2026-01-31T12:00:00+00:00
             isDrained: true
+            drainState: drainState in words
             isHandingOver: true
             isFlapping: true
             onLeaseLoss: maintenance
@@ -1956,6 +2072,24 @@ components:
       - service
       - node
       description: Keep the service off a node, also in a failover. If it runs there, it moves. The response is CommandAnswered.
+    CancelRoll:
+      type: object
+      properties:
+        requestId:
+          type: string
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
+        expiresAt:
+          type:
+          - string
+          - "null"
+          format: date-time
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
+        contractVersion:
+          const: 1
+          description: Optional. Other versions are refused (#38).
+      required:
+      - requestId
+      description: End a roll. Its current node stays drained, and a running command continues. The response is CommandAnswered.
     ConfirmServiceStopped:
       type: object
       properties:
@@ -2064,6 +2198,11 @@ components:
           - boolean
           - "null"
           description: True to restart a guest on another node if its migration fails. By default it keeps running where it is.
+        isForced:
+          type:
+          - boolean
+          - "null"
+          description: True to drain the node even if a service would stop, or if the cluster could not spare its machine now.
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).
@@ -2303,6 +2442,24 @@ components:
       - requestId
       - service
       description: Stop the service and start it on the same node, like clusvcadm -R. The response is CommandAnswered.
+    ResumeRoll:
+      type: object
+      properties:
+        requestId:
+          type: string
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
+        expiresAt:
+          type:
+          - string
+          - "null"
+          format: date-time
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
+        contractVersion:
+          const: 1
+          description: Optional. Other versions are refused (#38).
+      required:
+      - requestId
+      description: Continue a paused roll. A command that has failed is not repeated. The response is CommandAnswered.
     SetMaintenance:
       type: object
       properties:
@@ -2325,6 +2482,49 @@ components:
       - requestId
       - isOn
       description: Turn maintenance mode on or off. In maintenance mode, services keep running without a lease, and failure detection, automatic recovery and automatic fencing are suspended. CommandAnswered is sent when all online nodes have confirmed, and lists the offline nodes; otherwise it is sent after 30 s and lists the nodes that did not confirm. Idempotent.
+    StartRoll:
+      type: object
+      properties:
+        requestId:
+          type: string
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
+        expiresAt:
+          type:
+          - string
+          - "null"
+          format: date-time
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
+        command:
+          type:
+          - string
+          - "null"
+          description: A shell command that runs as root, at most once on each node. At most 8,000 characters.
+        reboots:
+          type:
+          - boolean
+          - "null"
+          description: True to reboot each node after the command.
+        nodes:
+          type:
+          - array
+          - "null"
+          description: The nodes, in order. By default all, in an order that the scheduler chooses.
+        timeLimitSeconds:
+          type:
+          - integer
+          - "null"
+          description: The roll pauses if one step takes longer. From 1 to 86,400; the default is 1,800.
+        isForced:
+          type:
+          - boolean
+          - "null"
+          description: True to take a node down even if services, the quorum or recovery depend on it.
+        contractVersion:
+          const: 1
+          description: Optional. Other versions are refused (#38).
+      required:
+      - requestId
+      description: 'Take each node in turn: drain it, run a command, reboot it, wait for it, and bring its services back. The response, CommandAnswered, says whether the roll has begun. GetCluster with the view roll shows its progress.'
     StopService:
       type: object
       properties:
@@ -2498,7 +2698,7 @@ components:
           type:
           - string
           - "null"
-          description: findings and doctor select DoctorView as the response. The latter can take 30 s.
+          description: findings and doctor select DoctorView as the response. The latter can take 30 s. roll selects RollView.
       description: Query the cluster status. The response is ClusterView, as for GET /api/cluster.
     GetHistory:
       type: object
@@ -2687,6 +2887,11 @@ components:
               isDrained:
                 type: boolean
                 description: True if an operator drained the node, or if it is shutting down.
+              drainState:
+                type:
+                - string
+                - "null"
+                description: 'With IsDrained: draining until its services work elsewhere, then drained.'
               isHandingOver:
                 type: boolean
                 description: True while the node is shutting down and handing over its services.

@@ -153,6 +153,23 @@ public static class QuorateCommands
             new DrainNode { RequestId = IdOf(options), Node = Names.Node(node), AllowsRestart = allowsRestart },
             options?.Timeout, cancellationToken);
 
+    /// <summary>Starts a roll over all nodes; success means that it has begun. The command, if any, runs as root on each node.</summary>
+    public static Task<CommandResult> StartRollAsync(
+        this QuorateClient client, string? command, bool reboots, CommandOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        client.ExecuteAsync(
+            new StartRoll { RequestId = IdOf(options), Command = command, Reboots = reboots }, options?.Timeout, cancellationToken);
+
+    /// <summary>Continues a paused roll.</summary>
+    public static Task<CommandResult> ResumeRollAsync(
+        this QuorateClient client, CommandOptions? options = null, CancellationToken cancellationToken = default) =>
+        client.ExecuteAsync(new ResumeRoll { RequestId = IdOf(options) }, options?.Timeout, cancellationToken);
+
+    /// <summary>Ends a roll. Its current node stays drained.</summary>
+    public static Task<CommandResult> CancelRollAsync(
+        this QuorateClient client, CommandOptions? options = null, CancellationToken cancellationToken = default) =>
+        client.ExecuteAsync(new CancelRoll { RequestId = IdOf(options) }, options?.Timeout, cancellationToken);
+
     /// <summary>Lets a drained node run services again.</summary>
     public static Task<CommandResult> UndrainAsync(
         this QuorateClient client, string node, CommandOptions? options = null, CancellationToken cancellationToken = default) =>

@@ -8,6 +8,10 @@ namespace Quorate.Contracts.Commands;
 /// </summary>
 internal static class CommandCatalogue
 {
+    public const string StartRollName = "roll";
+    public const string ResumeRollName = "roll-resume";
+    public const string CancelRollName = "roll-cancel";
+
     public static IReadOnlyList<CommandDescription> OfServices { get; } =
     [
         Service<EnableService>("enable", ["node"], its => new() { RequestId = its.Id, Service = its.Service, Node = its.Node }) with
@@ -115,6 +119,9 @@ internal static class CommandCatalogue
         new(OrderName.AcknowledgeFence, typeof(AcknowledgeFence), "fence ack"),
         new(OrderName.Drain, typeof(DrainNode), "drain"),
         new(OrderName.Undrain, typeof(UndrainNode), "undrain"),
+        new(StartRollName, typeof(StartRoll), "roll") { IsNew = true },
+        new(ResumeRollName, typeof(ResumeRoll), "roll resume") { IsNew = true },
+        new(CancelRollName, typeof(CancelRoll), "roll cancel") { IsNew = true },
         new(OrderName.MaintenanceOn, typeof(SetMaintenance), "maintenance on"),
         new(OrderName.MaintenanceOff, typeof(SetMaintenance), "maintenance off")
         {

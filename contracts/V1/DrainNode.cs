@@ -17,4 +17,7 @@ public sealed record DrainNode : ICommand
 
     /// <summary>True to restart a guest on another node if its migration fails. By default it keeps running where it is.</summary>
     public bool? AllowsRestart { get; init; }
+
+    /// <summary>True to drain the node even if a service would stop, or if the cluster could not spare its machine now.</summary>
+    public bool? IsForced { get; init; }
 }

@@ -8,6 +8,9 @@ public sealed record GetCluster : IQuery
     /// <summary>True requests the response of <c>GET /api/status</c>: with the control plane, and also without the database.</summary>
     public bool? IncludeControlPlane { get; init; }
 
-    /// <summary><c>findings</c> and <c>doctor</c> select <see cref="DoctorView"/> as the response. The latter can take 30 s.</summary>
+    /// <summary>
+    /// <c>findings</c> and <c>doctor</c> select <see cref="DoctorView"/> as the response. The latter can take 30 s. <c>roll</c> selects
+    /// <see cref="RollView"/>.
+    /// </summary>
     public string? View { get; init; }
 }

@@ -18,6 +18,9 @@ public sealed record InspectNode
     /// <summary>Requests the metadata of the OCF agent <c>PROVIDER:TYPE</c>, or with <c>*</c> the names of all.</summary>
     public string? Agent { get; init; }
 
+    /// <summary>Requests the status of the command of the roll with this id.</summary>
+    public string? Roll { get; init; }
+
     /// <summary>Carries a <see cref="SearchForCopies"/> instead of a query.</summary>
     public SearchRequest? Search { get; init; }
 

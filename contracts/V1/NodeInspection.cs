@@ -15,6 +15,9 @@ public sealed record NodeInspection
     /// <summary>The last output of each resource that has containers or is a unit.</summary>
     public IReadOnlyList<AgentRun>? Output { get; init; }
 
+    /// <summary>The response to <see cref="InspectNode.Roll"/>.</summary>
+    public RollCommandStatus? RollCommand { get; init; }
+
     public IReadOnlyList<InstallationProblem>? Problems { get; init; }
 
     /// <summary>Copies that the cluster has not started. Reported with <see cref="Problems"/>.</summary>

@@ -20,6 +20,9 @@ public sealed record NodeView
     /// <summary>True if an operator drained the node, or if it is shutting down.</summary>
     public bool IsDrained { get; init; }
 
+    /// <summary>With <see cref="IsDrained"/>: <c>draining</c> until its services work elsewhere, then <c>drained</c>.</summary>
+    public string? DrainState { get; init; }
+
     /// <summary>True while the node is shutting down and handing over its services.</summary>
     public bool IsHandingOver { get; init; }
 

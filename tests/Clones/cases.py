@@ -83,7 +83,9 @@ def actions_without_effect(case: Case) -> None:
 def drain_without_successor(case: Case) -> None:
     case.start()
     case.score(n2=-1000, n3=-1000)
-    drain = case.lab.attempt("drain", "n1")
+    refusal = case.lab.attempt("drain", "n1")
+    assert refusal.returncode == 1 and "no replica" in refusal.stdout, refusal.stdout
+    drain = case.lab.attempt("drain", "n1", "--force")
     assert drain.returncode == 1 and case.role in drain.stdout, drain.stdout
     assert case.lab.request(f"services/{case.clone}")["health"] == "degraded"
     case.expect_actions()

@@ -125,7 +125,7 @@ class OnQuorate(Quorate):
         """A relocation leaves no constraint."""
 
     def drain(self, node: str, is_on: bool) -> None:
-        self.command("drain" if is_on else "undrain", node)
+        self.command(*(("drain", node, "--force") if is_on else ("undrain", node)))
 
     def maintain(self, is_on: bool) -> None:
         self.command("maintenance", "on" if is_on else "off")

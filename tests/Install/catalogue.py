@@ -21,6 +21,7 @@ import layout_changes
 import migration
 import package_story
 import process_faults
+import roll_stories
 import server_stories
 import setup_stories
 import upgrade as upgrades
@@ -51,6 +52,8 @@ TRIXIE = replace(CLUSTERS["three"], name="trixie", image=lambda _: images.machin
 NEWEST = replace(REPLICATED, name="newest", image=lambda _: images.newest_image())
 CLONES = Needs("clones", THREE, installation.install, lambda _: images.clone_image())
 DEBIAN = Needs("debian", THREE, package_story.install, lambda _: images.daemon_image(), has_workload=False, disks=debian_packages.DISKS)
+ROLLED = Needs(
+    "roll", THREE, roll_stories.install, lambda _: images.daemon_image("roll", roll_stories.DEBS, ()), disks=("postgresql",))
 CONTAINERS = Needs("containers", THREE, container_stories.install, lambda _: images.engine_image(is_bare=False))
 HOSTS = Needs("hosts", THREE, host_stories.install, lambda _: images.engine_image(is_bare=True), "host", has_workload=False)
 GUESTS = Needs("guests", HOSTED, Cluster.install, lambda options: images.guest_image(options.directory), "guest", (CLIENT,), False)
@@ -68,6 +71,7 @@ INCIDENT_MODULES = {
     "planned": (DAEMONS + SETUP[:2], 60), "overlaps": (DAEMONS, 120), "process_storm": (DAEMONS, 150), "honesty": (PRODUCT, 120),
     "replacements": (SETUP, 180), "rollbacks": (ENGINES + SETUP[:2], 150), "starvation": (DAEMONS + SETUP[:2], 150),
     "interrupted_copies": (ENGINES, 90), "server_stories": (SETUP, 90), "partial_faults": (DAEMONS, 90), "crowd": (DAEMONS, 360),
+    "rolls": (DAEMONS + SETUP[:2], 150),
 }
 
 
@@ -214,6 +218,9 @@ CATALOGUE: list[Story | Suite] = [
     *_group(CLONES, clone_stories.STORIES, clone_stories.play, RESOURCES, 120),
     *_group(replace(WITH_DATABASES, name="pacemaker", layout=THREE), clone_stories.COMPARED, clone_stories.play_with_pacemaker, (), 90),
     _story(DEBIAN, "daemons", package_story.play, (*RESOURCES, "clients/cli"), 840, destroys=True),
+    _story(ROLLED, "three", roll_stories.with_clients, DAEMONS + SETUP[:2], 300),
+    _story(ROLLED, "upgrade", roll_stories.upgrade, DAEMONS + SETUP, 300, destroys=True),
+    _story(replace(ROLLED, layout=PAIR), "pair", roll_stories.with_clients, DAEMONS + SETUP[:2], 240),
     *_group(CONTAINERS, container_stories.STORIES, container_stories.play, RESOURCES, 90),
     *_group(HOSTS, host_stories.STORIES, host_stories.play, (*SETUP, "services/executor"), 240),
     *_group(replace(HOSTS, name="host-pair", layout=PAIR), host_stories.OF_TWO_SERVERS, host_stories.play, SETUP + FENCING, 120),

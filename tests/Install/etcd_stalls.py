@@ -47,7 +47,7 @@ def drain_without_etcd(scene: Scene) -> None:
     primary = scene.victim("primary")
     scene.expect_same_primary()
     scene.testbed.on_each(lambda machine: machine.run("systemctl stop quorate-etcd"), scene.others(primary))
-    scene.insist(primary, f"quorate drain {primary.name}")
+    scene.insist(primary, f"quorate drain {primary.name} --force")
     scene.judge.hold(HAND_OVER_SECONDS)
     scene.insist(primary, f"quorate undrain {primary.name}")
     scene.testbed.on_each(lambda machine: machine.run("systemctl start quorate-etcd"), scene.others(primary))

@@ -31,12 +31,12 @@ def clone_image() -> str:
     return image
 
 
-def daemon_image() -> str:
-    """A Debian 12 machine with the packages of debian_packages.py."""
-    base, image = machine_image("bookworm"), "quorate-test-machine:packages"
+def daemon_image(tag: str = "packages", debs: tuple[str, ...] = DEBS, clients: tuple[str, ...] = CLIENT_PACKAGES) -> str:
+    """A Debian 12 machine with packages of debian_packages.py."""
+    base, image = machine_image("bookworm"), f"quorate-test-machine:{tag}"
     say(f"building {image}")
-    run("docker", "build", "--quiet", f"--build-arg=BASE={base}", f"--build-arg=PACKAGES={' '.join(DEBS)}",
-        f"--build-arg=CLIENTS={' '.join(CLIENT_PACKAGES)}", f"--tag={image}", "-",
+    run("docker", "build", "--quiet", f"--build-arg=BASE={base}", f"--build-arg=PACKAGES={' '.join(debs)}",
+        f"--build-arg=CLIENTS={' '.join(clients)}", f"--tag={image}", "-",
         stdin=(ROOT / "tests/Install/Dockerfile.packages").read_text(), seconds=BUILD_SECONDS_MAX)
     return image
 

@@ -19,6 +19,7 @@ import planned
 import process_faults
 import replacements
 import rollbacks
+import rolls
 import server_stories
 import shutdowns
 import split_pair
@@ -162,6 +163,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "last-stays-off": shutdowns.last_stays_off,
         "last-boots-late": shutdowns.last_boots_late,
         **partial_faults.OF_THREE_SERVERS,
+        "roll-other-loss": rolls.other_loss,
         "failback-100": partial(crowd.fail_back, count=100),
         "failback-1000": partial(crowd.fail_back, count=1000),
     },
@@ -190,6 +192,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "fence-needed-server": fence_rules.fence_needed_server,
         "servers-cut": switch.servers_cut,
         "replace-witness": partial(replacements.replace, role="witness"),
+        "roll": rolls.reboots,
         "witness-loss": two_servers.witness_loss,
         "witness-size": two_servers.witness_size,
     },
@@ -199,6 +202,7 @@ NEED_FENCE_DEVICES = (
     "pause-machine", "hang-node", "starved-machine", "replace", "replace-address", "pause-quorum-fenced",
     *switch.INCIDENTS, *false_fences.INCIDENTS,
 )
+_NOT_IN_STORMS = ("witness-size", "both-forced", "slow-device", "roll")
 
 _FAMILIES: tuple[dict[str, Fault], ...] = (
     *faults.FAMILIES, *process_faults.FAMILIES, {"process-storm": process_storm}, replacements.FAMILY, rollbacks.FAMILY,
@@ -217,6 +221,8 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "planned-reboot": planned.reboot,
     "planned-drain": planned.drain,
     "planned-refresh": planned.refresh,
+    "roll-failed-command": rolls.failed_command,
+    "roll-no-return": rolls.no_return,
     "rotation": upkeep.rotation,
     "restore": partial(upkeep.restore, keeps_services=False),
     "restore-running": partial(upkeep.restore, keeps_services=True),
@@ -249,4 +255,4 @@ def incidents_of(layout: Layout) -> list[str]:
 
 def families_of(layout: Layout) -> list[list[str]]:
     own = [*_OWN_INCIDENTS[layout], "planned-reboot"] if layout.has_two_servers else []
-    return [list(family) for family in _FAMILIES] + [[name] for name in own if name not in ("witness-size", "both-forced", "slow-device")]
+    return [list(family) for family in _FAMILIES] + [[name] for name in own if name not in _NOT_IN_STORMS]

@@ -22,7 +22,7 @@ IN_A_PAIR = (
     "pause-patroni", "freeze-postgres", "disk-full", "pause-machine", "starved-machine", "hung-replicas", "overloaded-boot",
     "process-storm", "broken-agent", "spare-outlet", "survived-fence", "early-acknowledgement", "fence-during-outage",
     "crash-during-outage", "loss-during-rejoin", "loss-during-fencing", "loss-in-maintenance", "cut-in-maintenance", "planned-drain",
-    "planned-refresh", "replace-address", "old-disk-returns", "rollback", "running-copy",
+    "planned-refresh", "replace-address", "old-disk-returns", "rollback", "running-copy", "roll-no-return",
 )
 
 _DIFFERING = {PAIR: (*WITH_TWO_SERVERS, *IN_A_PAIR), WITNESS: WITH_TWO_SERVERS}

@@ -281,6 +281,10 @@ class Machine:
         self._is_shutting_down = True
         self.attempt("systemctl reboot")
 
+    def expect_reboot(self) -> None:
+        """Its next exit is an orderly one, which the cluster begins."""
+        self._is_shutting_down = True
+
     def restart_if_exited(self) -> None:
         with self._lock:
             if not self.is_running or Path(f"/proc/{self._pid}").exists():

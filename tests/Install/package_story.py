@@ -36,14 +36,18 @@ Action = Callable[[Trial], object]
 
 
 def install(bed: Testbed, package: Path) -> None:
-    """Every daemon is configured, enabled and running on every machine before Quorate is installed."""
-    setup = "\n".join(each.setup for each in PACKAGES)
-    units = " ".join(each.unit for each in PACKAGES)
-    script = f"systemctl is-system-running --wait || true\n{setup}\nsystemctl daemon-reload; systemctl restart {units}"
-    bed.on_each(lambda machine: machine.run(script, seconds=SETUP_SECONDS_MAX))
-    parallel([each for each in PACKAGES if each.data], partial(_fill_disk, bed.servers[0]))
+    start_daemons(bed, PACKAGES)
     installation.form_cluster(bed, package, f"--nodes {','.join(bed.layout.nodes)}")
     bed.on_each(lambda machine: machine.sync())
+
+
+def start_daemons(bed: Testbed, packages: Sequence[Package]) -> None:
+    """Every daemon is configured, enabled and running on every machine before Quorate is installed."""
+    setup = "\n".join(each.setup for each in packages)
+    units = " ".join(each.unit for each in packages)
+    script = f"systemctl is-system-running --wait || true\n{setup}\nsystemctl daemon-reload; systemctl restart {units}"
+    bed.on_each(lambda machine: machine.run(script, seconds=SETUP_SECONDS_MAX))
+    parallel([each for each in packages if each.data], partial(_fill_disk, bed.servers[0]))
 
 
 def _fill_disk(machine: Machine, package: Package) -> None:

@@ -42,14 +42,20 @@ def refresh(scene: Scene) -> None:
 @contextlib.contextmanager
 def _planned_work(scene: Scene, server: Machine) -> Iterator[Machine]:
     """The pause is measured until redundancy is back, because a returning engine can also block commands."""
-    judge, began = scene.judge, time.time()
-    scene.gather_leaders(server)
-    switched_off = scene.watch_fence_device()
-    with judge.client.hurrying(scene.others(server)) as successes:
-        yield server
-        judge.expect_service()
-        judge.expect_redundancy()
-    judge.check_pause(successes)
+    judge = scene.judge
+    with without_loss(scene):
+        scene.gather_leaders(server)
+        with judge.client.hurrying(scene.others(server)) as successes:
+            yield server
+            judge.expect_service()
+            judge.expect_redundancy()
+        judge.check_pause(successes)
+
+
+@contextlib.contextmanager
+def without_loss(scene: Scene) -> Iterator[None]:
+    judge, began, switched_off = scene.judge, time.time(), scene.watch_fence_device()
+    yield
     log = journal.read(scene.testbed.machines.values(), began, "quorate-quorum")
     if nodes := journal.ended_nodes(log, "lost", "fenced"):
         judge.report(f"planned work: {', '.join(nodes)} was lost or fenced")

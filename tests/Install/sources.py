@@ -16,6 +16,7 @@ _FURTHER_FILES = {
                       "docs/guide-postgresql.md"),
     "host_stories": ("docs/containers.md",),
     "package_story": (f"{BED}/package_trial.py", f"{BED}/debian_packages.py"),
+    "roll_stories": (f"{BED}/rolls.py", f"{BED}/package_trial.py", f"{BED}/debian_packages.py", f"{BED}/ansible/upgrade.yml"),
     "process_storm": (f"{BED}/agents",),
 }
 

@@ -51,8 +51,8 @@ LEFT_BY_CI = (
     "clones/pgsqlms-switchover",
 )
 
-# No other story of the gate covers the rolling upgrade, the race of a pair's fences, or an installation on container hosts.
-ESSENTIAL = ("upgrade-*/three", "upgrade-*/pair", "pair/fence-race", "hosts/power-loss")
+# No other story of the gate covers the rolling upgrade, a roll, the race of a pair's fences, or an installation on container hosts.
+ESSENTIAL = ("upgrade-*/three", "upgrade-*/pair", "roll/three", "pair/fence-race", "hosts/power-loss")
 
 GATE = (*FOUND_A_DEFECT, *LEFT_BY_CI, *ESSENTIAL)
 

@@ -21,6 +21,7 @@ using Quorate.Cli.Operations;
 using Quorate.Cli.Queues;
 using Quorate.Cli.Restraints;
 using Quorate.Cli.RgTest;
+using Quorate.Cli.Rolls;
 using Quorate.Cli.Simulate;
 using Quorate.Cli.Status;
 using Quorate.Cli.Timing;
@@ -62,6 +63,7 @@ internal static class CommandLine
         ("events", EventsCommand.Create),
         ("operations", OperationsCommand.Create),
         .. CommandCatalogue.Subcommands.Select(command => (command.Name, new Func<Command>(() => ServiceCommands.Create(command)))),
+        ("roll", RollCommand.Create),
         ("drain", DrainCommands.Drain),
         ("undrain", DrainCommands.Undrain),
         ("attributes", AttributeCommand.Create),

@@ -15,6 +15,7 @@ namespace Quorate.Client.Http;
 [JsonSerializable(typeof(RolloutView))]
 [JsonSerializable(typeof(ApplyConfiguration))]
 [JsonSerializable(typeof(AcceptArbiter))]
+[JsonSerializable(typeof(StartRoll))]
 [JsonSerializable(typeof(CommandRequest))]
 [JsonSerializable(typeof(CommandReply))]
 internal sealed partial class ClientJson : JsonSerializerContext;

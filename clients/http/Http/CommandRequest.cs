@@ -15,7 +15,7 @@ internal sealed record CommandRequest
     /// <summary>For a drain: true to restart a guest on another node if its migration fails.</summary>
     public bool? AllowsRestart { get; init; }
 
-    /// <summary>For a fence: true to fence even if the database or the quorum depends on the node.</summary>
+    /// <summary>For a fence or a drain: true to proceed even if the cluster depends on the node.</summary>
     public bool? IsForced { get; init; }
 
     /// <summary>For a fence: true if it tests the devices of an empty node.</summary>

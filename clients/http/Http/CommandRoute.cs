@@ -33,7 +33,13 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
         {
             { ExpiresAt: not null } => throw new ArgumentException("ExpiresAt is supported only on the bus", nameof(command)),
             IServiceCommand order => OfService(CommandCatalogue.Of(order).Name, ServiceArguments.Of(order)),
-            DrainNode drain => Of(drain.Node, "drain", request with { AllowsRestart = drain.AllowsRestart }),
+            DrainNode drain => Of(drain.Node, "drain", request with { AllowsRestart = drain.AllowsRestart, IsForced = drain.IsForced }),
+            StartRoll roll => new("api/roll", ResultCode.Fail, JsonSerializer.SerializeToUtf8Bytes(roll, ClientJson.Default.StartRoll))
+            {
+                SynchronousTimeout = ApplyTimeout,
+            },
+            ResumeRoll => Of("api/roll/resume", ResultCode.Fail, request) with { SynchronousTimeout = ApplyTimeout },
+            CancelRoll => Of("api/roll/cancel", ResultCode.Fail, request) with { SynchronousTimeout = ApplyTimeout },
             UndrainNode undrain => Of(undrain.Node, "undrain", request),
             FenceNode fence =>
                 Of(fence.Node, "fence", request with

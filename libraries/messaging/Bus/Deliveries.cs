@@ -1,5 +1,6 @@
 using System.Globalization;
 using MassTransit;
+using MassTransit.Metadata;
 using MassTransit.RabbitMqTransport;
 using MassTransit.Serialization;
 using Quorate.Contracts.V1;
@@ -16,9 +17,10 @@ internal static class Deliveries
     {
         // A foreign sender may give no id, or the same one to all, in an envelope too: there each delivery is a message of its own. A command is known
         // by its request alone, and whoever sends it again waits for its answer again.
-        bool isOfItsOwn = message is ICommand || context.SerializerContext is SystemTextJsonRawSerializerContext;
+        bool isPlain = context.SerializerContext is SystemTextJsonRawSerializerContext;
+        bool isOfItsOwn = message is ICommand || isPlain;
         Guid id = isOfItsOwn ? Guid.NewGuid() : context.MessageId ?? Guid.NewGuid();
-        return new Delivery(
+        Delivery delivery = new(
             id, context.SentTime is { } sent ? InstantOf(sent) : null,
             context.ReceiveContext.Redelivered, context.ReceiveContext.InputAddress.Segments[^1])
         {
@@ -27,7 +29,12 @@ internal static class Deliveries
             ReplyTo = ReplyToOf(context),
             User = PropertiesOf(context.ReceiveContext)?.UserId is { Length: > 0 } user ? ParkedText.Plain(user, user.Length) : null,
         };
+        return delivery with { IsFromProgram = isPlain || delivery.ReplyTo is not null || delivery.User is not null || !IsOurs(context) };
     }
+
+    /// <summary>MassTransit names the sending program in each envelope. The demo runs all daemons in one program.</summary>
+    private static bool IsOurs(ConsumeContext context) => context.Host?.Assembly is { } program
+        && (program.StartsWith("quorate-", StringComparison.Ordinal) || program == HostMetadataCache.Host.Assembly);
 
     /// <summary>
     /// A time of an envelope. One that was written with an offset comes in the time of this host; one that was written without any is UTC, as the

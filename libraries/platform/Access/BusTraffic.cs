@@ -33,7 +33,9 @@ public static class BusTraffic
     {
         // Questions are the only thing that an observer may publish.
         var name when typeof(IQuery).IsAssignableFrom(message) => Published(name, [Operator, Observer], [Scheduler]),
-        nameof(ApplyConfiguration) => Published(nameof(ApplyConfiguration), [Scheduler, Operator], [Scheduler]),
+        nameof(ApplyConfiguration) or nameof(StartRoll) or nameof(ResumeRoll) or nameof(CancelRoll) =>
+            Published(message.Name, [Scheduler, Operator], [Scheduler]),
+        nameof(DrainNode) => Published(nameof(DrainNode), [Scheduler, Operator], [Quorum, Scheduler]),
         var name when typeof(IServiceCommand).IsAssignableFrom(message) => Published(name, [Scheduler, Operator], [Scheduler]),
         nameof(CommandAnswered) => Event(nameof(CommandAnswered), [Quorum, Scheduler], [Scheduler]),
         // Every other command is an order about a node or the cluster.
@@ -59,7 +61,8 @@ public static class BusTraffic
         nameof(NodeInspected) or nameof(CopiesSearched) or nameof(StraysSurveyed) or nameof(AttributesReported) =>
             new BusRoute(message.Name, [Executor], [Scheduler], IsSent: true),
         nameof(OperateService) or nameof(InspectNode) or nameof(SearchForCopies) or nameof(StopCopies) or nameof(FreezesChanged)
-            or nameof(AttributesChanged) => new BusRoute(message.Name, [Scheduler], [Executor], IsSent: true),
+            or nameof(AttributesChanged) or nameof(RunRollCommand) or nameof(RebootMachine) =>
+            new BusRoute(message.Name, [Scheduler], [Executor], IsSent: true),
         nameof(NotifyInstance) or nameof(InstanceNotified) => new BusRoute(message.Name, [Executor], [Executor], IsSent: true),
         nameof(HeartbeatAnswer) => new BusRoute(nameof(HeartbeatAnswer), [Quorum], [Executor], IsSent: true),
         // Answers to questions go to the queue that the asker named.

@@ -95,6 +95,7 @@ public static class ExecutorHost
             Boot = MachineBoot.Find(),
             TimeOfDay = TimeProvider.System,
             Rmtab = rmtab,
+            Roll = Rolls.RollRunner.Create(settings.StateDirectory, MachineBoot.Find(), logger),
             Disk = new ExecutorDisk(settings.StateDirectory, logger),
             Guard = guard,
             Instruments = instruments,

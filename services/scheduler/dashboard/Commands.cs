@@ -57,6 +57,7 @@ internal static class Commands
     {
         _ when CommandCatalogue.FindOfService(command) is { HasPreview: false } => null,
         Replay or Drop or SimulateLoss or OrderName.AcceptArbiter => null,
+        CommandCatalogue.ResumeRollName or CommandCatalogue.CancelRollName => null,
         DrainRestarting => OrderName.Drain,
         "stop" => "stop-hold",
         _ => command,
@@ -82,6 +83,8 @@ internal static class Commands
         OrderName.Drain => ("Drain", "Moves all services off the node, and starts none there."),
         DrainRestarting => ("Drain with restart", "Moves all services off the node. A guest that cannot migrate is restarted elsewhere."),
         OrderName.Undrain => ("Undrain", "Lets the node run services again."),
+        CommandCatalogue.ResumeRollName => ("Resume roll", "Accepts the present faults, and continues. A failed command is not repeated."),
+        CommandCatalogue.CancelRollName => ("Cancel roll", "Ends the roll. Its node stays drained, and a running command continues."),
         OrderName.Fence => ("Fence", "Cuts the node's power or storage at once. Its services are not stopped cleanly."),
         OrderName.AcknowledgeFence => ("Confirm off", "Starts the node's services elsewhere without fencing it. "
             + "If the node is still running, shared data can be corrupted."),
@@ -102,6 +105,8 @@ internal static class Commands
     {
         OrderName.MaintenanceOn => "maintenance/on",
         OrderName.MaintenanceOff => "maintenance/off",
+        CommandCatalogue.ResumeRollName => "roll/resume",
+        CommandCatalogue.CancelRollName => "roll/cancel",
         OrderName.Lock => "lock/on",
         OrderName.Unlock => "lock/off",
         OrderName.AcceptArbiter => "arbiter/accept",

@@ -21,6 +21,7 @@ using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Events;
 using Quorate.Scheduler.Service.Health;
+using Quorate.Scheduler.Service.Maintenance;
 using Quorate.Scheduler.Service.Redundancy;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Status;
@@ -75,6 +76,7 @@ public static class SchedulerHost
         DiagnosticsApi.AddServices(services);
         HealthApi.AddServices(services);
         AddQueues(services);
+        RollApi.AddServices(services);
         services.AddQuorateBus(options, "scheduler", bus);
         services.AddQuorateParkedMessages(
             "scheduler", static (provider, token) => QueuesApi.NamesAsync(provider.GetRequiredService<UnitOfWorkFactory>(), token));

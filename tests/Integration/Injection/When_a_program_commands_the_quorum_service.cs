@@ -18,7 +18,7 @@ public sealed class When_a_program_commands_the_quorum_service(RealEngines serve
     [Theory]
     [InlineData("LockServices", "{}", "success")]
     [InlineData("UnlockServices", "{}", "success")]
-    [InlineData("DrainNode", """{"node": "n2"}""", "success")]
+    [InlineData("DrainNode", """{"node": "n2", "isForced": true}""", "success")]
     [InlineData("UndrainNode", """{"node": "n2"}""", "success")]
     [InlineData("DrainNode", """{"node": "n9"}""", "noNode")]
     [InlineData("FenceNode", """{"node": "n9"}""", "noNode")]
@@ -89,7 +89,7 @@ public sealed class When_a_program_commands_the_quorum_service(RealEngines serve
         await using Outsider closed = outsider;
         await replica.PassUntilHeardAsync<MembershipChanged>(membership => membership.Nodes[2].State == NodeState.Online, [.. Two, ("n3", "c")]);
         DateTimeOffset until = replica.Now + TimeSpan.FromMilliseconds(500);
-        string order = $$"""{"requestId": "r1", "node": "n3", "expiresAt": "{{until:O}}"}""";
+        string order = $$"""{"requestId": "r1", "node": "n3", "isForced": true, "expiresAt": "{{until:O}}"}""";
 
         OutsiderReply first = await outsider.AskAsync(command, order);
         await replica.PassAsync(1_000, Two);
@@ -105,7 +105,7 @@ public sealed class When_a_program_commands_the_quorum_service(RealEngines serve
         (QuorumReplica replica, Outsider outsider) = await BeginAsync();
         await using QuorumReplica disposed = replica;
         await using Outsider closed = outsider;
-        OutsiderReply drained = await outsider.AskAsync("DrainNode", """{"requestId": "r1", "node": "n2"}""");
+        OutsiderReply drained = await outsider.AskAsync("DrainNode", """{"requestId": "r1", "node": "n2", "isForced": true}""");
 
         OutsiderReply other = await outsider.AskAsync("UndrainNode", """{"requestId": "r1", "node": "n2"}""");
         OutsiderReply maintenance = await outsider.AskAsync("SetMaintenance", """{"requestId": "r1", "isOn": true}""");
@@ -120,6 +120,26 @@ public sealed class When_a_program_commands_the_quorum_service(RealEngines serve
         Assert.Equal(drained.Body.ToString(), again.Body.ToString());
         Assert.DoesNotContain(replica.Heard<MembershipChanged>()[^1].Nodes, node => node.IsDrained);
         Assert.False(replica.Heard<MembershipChanged>()[^1].IsMaintenance);
+    }
+
+    [Theory]
+    [InlineData("application/json", """{"requestId": "r1", "node": "n2"}""")]
+    [InlineData("application/vnd.masstransit+json", """
+        {"messageType": ["urn:message:Quorate.Contracts.V1:DrainNode"], "host": {"assembly": "Deployer"},
+         "message": {"requestId": "r1", "node": "n2"}}
+        """)]
+    public async Task A_drain_that_no_scheduler_has_examined_is_not_carried_out(string type, string body)
+    {
+        (QuorumReplica replica, Outsider outsider) = await BeginAsync();
+        await using QuorumReplica disposed = replica;
+        await using Outsider closed = outsider;
+
+        await outsider.PublishAsync("DrainNode", body, message => (message.ContentType, message.ReplyTo) = (type, null));
+        await outsider.AskAsync("LockServices", """{"requestId": "r2"}""");
+        await replica.PassUntilHeardAsync<MembershipChanged>(membership => membership.IsLocked, Two);
+
+        Assert.DoesNotContain(replica.Heard<MembershipChanged>()[^1].Nodes, node => node.IsDrained);
+        Assert.Empty(replica.Faults.Faults);
     }
 
     private static (string, string) Of(OutsiderReply reply) => (reply.RequestId, reply.Result);

@@ -29,6 +29,9 @@ internal sealed class ExecutorDouble : IAsyncDisposable
 
     public IReadOnlyList<ConfigurationPublished> Configurations => [.. _configurations];
 
+    /// <summary>The queries and the messages of a roll that the test has not taken yet.</summary>
+    public ConcurrentQueue<object> Inbox { get; } = new();
+
     /// <summary>What it answers; null is silence. By default everything succeeds.</summary>
     public Func<OperateService, OperationEnded?> Answer { get; set; } = Succeed;
 
@@ -39,6 +42,8 @@ internal sealed class ExecutorDouble : IAsyncDisposable
             QueueNames.Executor(executor.Node, executor.Incarnation),
             endpoint => endpoint.OfOneLife(TimeSpan.FromSeconds(1), static () => { }).Bounds(1, 1)
                 .On<OperateService>(executor.OperateAsync)
+                .OnSent<InspectNode>(executor.KeepAsync).OnSent<RunRollCommand>(executor.KeepAsync)
+                .OnSent<RebootMachine>(executor.KeepAsync)
                 .On<ConfigurationPublished>((configuration, _, _) =>
                 {
                     executor._configurations.Enqueue(configuration);
@@ -91,6 +96,12 @@ internal sealed class ExecutorDouble : IAsyncDisposable
         Incarnation = order.Incarnation,
         Outcome = outcome,
     };
+
+    private Task KeepAsync(object message, Delivery delivery, CancellationToken cancellationToken)
+    {
+        Inbox.Enqueue(message);
+        return Task.CompletedTask;
+    }
 
     private async Task OperateAsync(OperateService order, Delivery delivery, CancellationToken cancellationToken)
     {

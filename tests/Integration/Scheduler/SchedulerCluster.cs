@@ -163,6 +163,9 @@ internal sealed class SchedulerCluster : IAsyncDisposable
         await PublishMembershipAsync();
     }
 
+    /// <summary>The membership is not published yet.</summary>
+    public void Change(string node, Func<MemberNode, MemberNode> change) => _nodes[node] = change(_nodes[node]);
+
     public async Task PublishMembershipAsync(bool isQuorate = true, int configurationVersion = 0, string digest = "")
     {
         Generation++;

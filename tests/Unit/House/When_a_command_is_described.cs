@@ -111,7 +111,7 @@ public sealed class When_a_command_is_described
             IServiceCommand? restored = command.Create?.Invoke(ServiceArguments.Of(ofService));
             yield return ("a field in ServiceArguments", message.Equals(restored));
         }
-        else if (message is not ApplyConfiguration)
+        else if (message is not (ApplyConfiguration or StartRoll or ResumeRoll or CancelRoll))
         {
             yield return ("a case in OrderName", Record.Exception(() => OrderName.Of(message)) is null);
         }

@@ -89,7 +89,9 @@ public sealed class When_the_bus_is_documented
             JsonObject withNull = without.DeepClone().AsObject();
             withNull[field] = null;
 
-            Assert.Equal(without.Deserialize(type, SystemTextJsonMessageSerializer.Options), withNull.Deserialize(type, SystemTextJsonMessageSerializer.Options));
+            Assert.Equivalent(
+                without.Deserialize(type, SystemTextJsonMessageSerializer.Options),
+                withNull.Deserialize(type, SystemTextJsonMessageSerializer.Options), strict: true);
         }
     }
 

@@ -19,7 +19,8 @@ internal static class NodeCommand
 
     public static Command Create() => new("node", "Manage the machines of a cluster that quorate init created.")
     {
-        Status.ListCommands.Nodes(), Token(), Remove(), Pair(), Refresh(), Resume(), WriteEngineSettings(), ContinueAlone(),
+        Status.ListCommands.Nodes(), Restraints.NodeWaitCommand.Create(), Token(), Remove(), Pair(), Refresh(), Resume(),
+        WriteEngineSettings(), ContinueAlone(),
     };
 
     private static Command Token()
@@ -90,11 +91,15 @@ internal static class NodeCommand
         };
         Option<IPAddress?> address = SetupCommand.AddressOption();
         Option<bool> all = new("--all-addresses") { Description = "Undo --address, and listen on all addresses. Not in an IPv6 cluster." };
-        Command command = new("refresh", "Update this machine's generated files and the broker's permissions.") { restart, address, all };
+        Option<bool> force = new("--force") { Description = "Restart even if a service would stop, or the cluster needs the machine now." };
+        Command command = new("refresh", "Update this machine's generated files and the broker's permissions.")
+        {
+            restart, force, address, all,
+        };
         return SetupCommand.Define(command, (parsed, steps, machine) =>
             (parsed.GetValue(address), parsed.GetValue(all), parsed.GetValue(restart)) switch
             {
-                (null, false, var restarts) => MachineRefresh.RunAsync(restarts, steps, machine),
+                (null, false, var restarts) => MachineRefresh.RunAsync(restarts, steps, machine, parsed.GetValue(force)),
                 (not null, true, _) => throw new SetupException("give either --address or --all-addresses"),
                 (var chosen, _, false) => MachineRefresh.BindAsync(chosen, steps, machine),
                 _ => throw new SetupException("a change of the address takes effect with a reboot; omit --restart"),

@@ -28,6 +28,8 @@ namespace Quorate.Cli.Api;
 [JsonSerializable(typeof(ServiceResourcesView))]
 [JsonSerializable(typeof(ServiceLogsView))]
 [JsonSerializable(typeof(DoctorView))]
+[JsonSerializable(typeof(NodeReadiness))]
+[JsonSerializable(typeof(RollView))]
 [JsonSerializable(typeof(TokenView[]))]
 [JsonSerializable(typeof(NodeAttributeValue[]))]
 internal sealed partial class ApiJson : JsonSerializerContext;

@@ -119,6 +119,9 @@ internal sealed class ClusterApi : IDisposable
     public Task<IReadOnlyList<FenceAttempted>> GetFencingAsync(string? node, CancellationToken cancellation) =>
         GetAsync(ApiPath.Of("api/fencing", ("node", node)), ApiJson.Default.IReadOnlyListFenceAttempted, cancellation);
 
+    public Task<NodeReadiness?> GetReadinessAsync(NodeName node, CancellationToken cancellation) =>
+        FindAsync($"{ApiPath.Of(node)}/readiness", ApiJson.Default.NodeReadiness, cancellation);
+
     public Task<ArbiterView> GetArbiterAsync(CancellationToken cancellation) =>
         GetAsync("api/arbiter", ApiJson.Default.ArbiterView, cancellation);
 

@@ -14,12 +14,13 @@ internal static class DrillCommand
         Argument<string?> service =
             new("SERVICE") { Description = "Default: all that run, except clones.", Arity = ArgumentArity.ZeroOrOne };
         Option<string?> fence = new("--fence") { Description = "Instead, drain this node and then really fence it.", HelpName = "NODE" };
+        Option<bool> force = new("--force") { Description = "With --fence: drain the node even if a service would stop." };
         Option<bool> dryRun = new("--dry-run") { Description = "Only show the plan." };
         Option<bool> yes = new("--yes") { Description = "Do not ask for confirmation at a terminal." };
         Option<bool> json = JsonOutput.Option();
         Command command = new("drill", "Prove that failover works: move services through their nodes and back. This interrupts them.")
         {
-            service, fence, dryRun, yes, json,
+            service, fence, force, dryRun, yes, json,
         };
         command.Validators.Add(result =>
         {
@@ -35,7 +36,7 @@ internal static class DrillCommand
             ServiceName? only = parsed.GetValue(service) is { } name ? ServiceName.Parse(name) : default(ServiceName?);
             DrillReport report = new(parsed.GetValue(json));
             ServiceDrill moves = new(api, before);
-            FenceDrill? fencing = parsed.GetValue(fence) is { } node ? new(api, before, new(node)) : null;
+            FenceDrill? fencing = parsed.GetValue(fence) is { } node ? new(api, before, new(node), parsed.GetValue(force)) : null;
             try
             {
                 DrillException.ThrowIf(
@@ -62,7 +63,7 @@ internal static class DrillCommand
         return command;
     }
 
-    private static bool Confirm()
+    public static bool Confirm()
     {
         if (Console.IsInputRedirected)
         {

@@ -8,7 +8,7 @@ using Quorate.Contracts.Views;
 namespace Quorate.Cli.Drill;
 
 /// <summary>The steps that empty a node, fence it, and take it back.</summary>
-internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName node)
+internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName node, bool isForced)
 {
     private const int FencingFailed = 1122;
     private const int ChecksMax = 10;
@@ -72,7 +72,8 @@ internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName no
     private async Task<string> DrainAsync(CancellationToken token)
     {
         _hasDrained = _target is { IsDrained: false };
-        DrillStep.Require(await api.SetDrainAsync(node, isOn: true, DrillStep.Request(), DrillStep.TimeMax, token));
+        CommandRequest request = DrillStep.Request() with { IsForced = isForced ? true : null };
+        DrillStep.Require(await api.SetDrainAsync(node, isOn: true, request, DrillStep.TimeMax, token));
         await DrillStep.RequireAsync(new(api, new(before, node)) { IsStuck = IsStuck }, token);
         return "its services work on other nodes";
     }

@@ -46,25 +46,49 @@ internal static class DrainCommands
             Description = "Restart a guest on another node if its migration fails, and stop a primary that has no successor. "
                 + "By default they keep running, and the command fails.",
         };
-        if (isOn)
+        Option<bool> force = new("--force") { Description = "Drain even if a service would stop, or the cluster needs the machine now." };
+        Option<bool> returns = new("--return") { Description = "Also bring back the services that the drain has moved." };
+        foreach (Option option in isOn ? [restart, force] : new[] { returns })
         {
-            command.Add(restart);
+            command.Add(option);
         }
 
         waiting.AddTo(command);
         command.SetAction(async (parsed, cancellation) =>
         {
             NodeName name = new(parsed.GetRequiredValue(node));
-            TimeSpan? wait = waiting.Wait(parsed, awaitsChecks: isOn);
+            TimeSpan? wait = waiting.Wait(parsed, awaitsChecks: isOn || parsed.GetValue(returns));
+            if (!isOn && parsed.GetValue(returns) && wait is null)
+            {
+                Console.Error.WriteLine("quorate: --return moves the services itself, so it excludes --no-wait");
+                return ExitCode.Usage;
+            }
+
             long began = Stopwatch.GetTimestamp();
-            CommandRequest request =
-                new() { RequestId = waiting.RequestId(parsed), AllowsRestart = isOn && parsed.GetValue(restart) ? true : null };
+            CommandRequest request = new()
+            {
+                RequestId = waiting.RequestId(parsed),
+                AllowsRestart = isOn && parsed.GetValue(restart) ? true : null,
+                IsForced = isOn && parsed.GetValue(force) ? true : null,
+            };
             using ClusterApi api = ClusterApi.FromEnvironment();
             // A failure from an earlier drain must not end this one before its own attempt.
             ClusterView? before = isOn && wait is not null ? await api.GetClusterAsync(cancellation) : null;
+            foreach (string caution in before is null ? [] : (await api.GetReadinessAsync(name, cancellation))?.Cautions ?? [])
+            {
+                Console.Error.WriteLine($"warning: {caution} Before it goes down, run: quorate maintenance on");
+            }
+
             CommandReply reply = await api.SetDrainAsync(name, isOn, request, wait, cancellation);
             Outcome outcome = Outcome.Of($"{word} {name}", reply, wait);
             bool isJson = waiting.IsJson(parsed);
+            if (!isOn && parsed.GetValue(returns) && wait is { } returnMax && reply.Result == ResultCode.Success)
+            {
+                Outcome back = await new ServiceReturn(api, name).RunAsync(returnMax - Stopwatch.GetElapsedTime(began), cancellation);
+                CommandReply whole = reply with { Reasons = [.. reply.Reasons ?? [], .. back.Lines] };
+                return (back with { Lines = [.. outcome.Lines, .. back.Lines], Reply = whole }).Print(isJson);
+            }
+
             if (before is null || wait is not { } waitMax || reply.Result != ResultCode.Success)
             {
                 return outcome.Print(isJson);

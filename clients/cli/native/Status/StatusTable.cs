@@ -64,7 +64,7 @@ internal static class StatusTable
             node.Name.Value,
             $"{node.Id}",
             Word(node.State) + (node.OnLeaseLoss == OnLeaseLoss.Stop ? "" : $" [{Word(node.OnLeaseLoss)}]")
-                + (node.IsHandingOver ? " [stopping]" : node.IsDrained ? " [drained]" : "")
+                + (node.IsHandingOver ? " [stopping]" : node.IsDrained ? $" [{node.DrainState ?? "drained"}]" : "")
                 + (node.Problems.Count > 0 ? " [unhealthy]" : "") + (node.IsFlapping ? " [flapping]" : "")
                 + FreshnessText.Mark(node.Freshness),
             $"{node.Votes}",

@@ -86,6 +86,8 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
                 .OnSent(Handler<InspectNode>(inbox.Take))
                 .OnSent(Handler<SearchForCopies>(inbox.Take))
                 .OnSent(Handler<StopCopies>(inbox.Take))
+                .OnSent(Handler<RunRollCommand>(inbox.Take))
+                .OnSent(Handler<RebootMachine>(inbox.Take))
                 .OnSent(Handler<FreezesChanged>(inbox.Take))
                 .OnSent(Handler<AttributesChanged>(inbox.Take)),
             RetryPause, cancellation);

@@ -59,6 +59,7 @@ internal sealed class NodeInspector(
             Id = query.Id,
             IsSelfFencing = greeting.IsSelfFencing,
             HasWatchdog = greeting.WatchdogMilliseconds > 0,
+            RollCommand = query.Roll is { } roll && parts.Roll is { } runner ? await runner.ReadAsync(roll) : null,
             Resources = query.Service is { } service ? reports.Of(service).States() : null,
             Output = query is { WantsOutput: true, Service: { } logged }
                 ? await reports.Of(logged).ReadOutputAsync(run => parts.Guard.RunAsync(CheckGroup, run, cancellation))

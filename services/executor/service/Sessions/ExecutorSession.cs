@@ -62,7 +62,7 @@ internal sealed class ExecutorSession : IDisposable
         NodeInspector inspector = new(parts, _greeting, _reports, _reporter.SendInspection, IsManaged, _reserver);
         _inbox = new(
             _heartbeats, _reporter, _lease, operations, _recorder, parts.Configurations, _reserver, _context.Exports, searches, _joining,
-            inspector, _work.Token);
+            inspector, parts.Roll, _work.Token);
         Restored.Resume(hello, _store, _actors, parts.Clock);
     }
 

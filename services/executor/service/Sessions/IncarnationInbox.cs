@@ -4,6 +4,7 @@ using Quorate.Executor.Service.Configuration;
 using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Exports;
 using Quorate.Executor.Service.Leases;
+using Quorate.Executor.Service.Rolls;
 using Quorate.Hosting.Bus;
 
 namespace Quorate.Executor.Service.Sessions;
@@ -12,7 +13,7 @@ namespace Quorate.Executor.Service.Sessions;
 internal sealed class IncarnationInbox(
     HeartbeatLoop heartbeats, NodeReporter reporter, LeaseKeeper lease, OperationIntake operations, OperationRecorder recorder,
     IConfigurationCache configurations, UnitReserver reserver, ExportHandshake exports, CopySearches searches, JoinProbe joining,
-    NodeInspector inspector, CancellationToken ending) : IIncarnationInbox
+    NodeInspector inspector, RollRunner? roll, CancellationToken ending) : IIncarnationInbox
 {
     public void Connected() => heartbeats.TellAgain();
 
@@ -48,6 +49,12 @@ internal sealed class IncarnationInbox(
             case FreezesChanged freezes:
                 recorder.SetFrozen(freezes.Frozen, isFrozen: true);
                 recorder.SetFrozen(freezes.Unfrozen, isFrozen: false);
+                break;
+            case RunRollCommand command:
+                _ = roll?.StartAsync(command);
+                break;
+            case RebootMachine reboot:
+                _ = roll?.RebootAsync(reboot);
                 break;
             case AttributesChanged attributes:
                 reporter.Attributes?.Receive(attributes.Snapshot);

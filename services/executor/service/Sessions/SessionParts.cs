@@ -28,6 +28,9 @@ internal sealed record SessionParts
     /// <summary>Null if the rmtab service is started in another way.</summary>
     public Exports.RmtabUnit? Rmtab { get; init; }
 
+    /// <summary>Null if this node takes no part in rolls.</summary>
+    public Rolls.RollRunner? Roll { get; init; }
+
     public required IExecutorDisk Disk { get; init; }
 
     public required GuardClient Guard { get; init; }

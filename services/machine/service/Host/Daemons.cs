@@ -9,6 +9,8 @@ internal static class Daemons
     /// <summary>Exists from a change of the layout until the daemons or the machine have restarted.</summary>
     public const string OutdatedFile = "/run/quorate-layout.changed";
 
+    private static readonly TimeSpan AbsenceWait = TimeSpan.FromSeconds(45);
+
     public static async Task StartReplicasAsync(LocalMachine machine)
     {
         foreach ((string unit, int port) in machine.Layout.Replicas)
@@ -41,6 +43,10 @@ internal static class Daemons
             isOnlyServer
                 ? $"{machine.Node} has the only quorum replica; first run quorate drain {machine.Node} and quorate maintenance on" : null,
         ]);
+        if (view is { IsMaintenance: false, Nodes.Count: > 1 } && view.Nodes.Any(known => known.Name.Value == machine.Node))
+        {
+            await AwaitAbsenceAsync(running, machine);
+        }
     }
 
     /// <summary>The node hands over its services first, and is down while the replicas restart.</summary>
@@ -69,6 +75,22 @@ internal static class Daemons
         }
 
         machine.Host.Delete(OutdatedFile);
+    }
+
+    /// <summary>Asks the scheduler's decision for a drain. The machine that was restarted just before may still be catching up.</summary>
+    private static async Task AwaitAbsenceAsync(RunningCluster running, LocalMachine machine)
+    {
+        string? refusal = null;
+        try
+        {
+            await Retry.UntilAsync(
+                $"the cluster to spare {machine.Node}",
+                async () => (refusal = (await running.PreviewDrainAsync(machine.Node)).Refusal) is null, machine, AbsenceWait);
+        }
+        catch (SetupException) when (refusal is not null)
+        {
+            throw new SetupException($"{refusal} To restart in any case, add --force.");
+        }
     }
 
     private static Task AwaitReadyAsync(string unit, int port, LocalMachine machine) =>

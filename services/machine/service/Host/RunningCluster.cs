@@ -64,8 +64,11 @@ internal sealed class RunningCluster(LocalMachine machine) : IDisposable
             ApiPath.Of("api/preview", ("command", "drain"), ("node", node)), ClientJson.Default.CommandPreview, machine.Cancellation),
         machine);
 
-    public Task SetDrainAsync(string node, bool isOn) =>
-        isOn ? _api.DrainAsync(node, cancellationToken: machine.Cancellation) : _api.UndrainAsync(node, null, machine.Cancellation);
+    /// <summary>The drain is forced, because a removal makes its own checks.</summary>
+    public Task SetDrainAsync(string node, bool isOn) => isOn
+        ? _api.ExecuteAsync(
+            new DrainNode { RequestId = $"{Guid.NewGuid():N}", Node = new(node), IsForced = true }, null, machine.Cancellation)
+        : _api.UndrainAsync(node, null, machine.Cancellation);
 
     /// <summary>As <c>quorate arbiter accept</c>, which is refused while old leases may last.</summary>
     public Task AcceptDatabaseAsync(int era) =>

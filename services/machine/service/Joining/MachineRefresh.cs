@@ -11,10 +11,10 @@ namespace Quorate.Machine.Service.Joining;
 internal static class MachineRefresh
 {
     /// <summary><c>quorate node refresh</c>.</summary>
-    public static async Task RunAsync(bool restarts, SetupSteps steps, LocalMachine machine)
+    public static async Task RunAsync(bool restarts, SetupSteps steps, LocalMachine machine, bool isForced = false)
     {
         machine.Store.RequireNoExclusion();
-        if (restarts)
+        if (restarts && !isForced)
         {
             await Daemons.CheckRestartAsync(machine);
         }

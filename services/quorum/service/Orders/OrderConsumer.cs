@@ -21,8 +21,14 @@ internal abstract class OrderConsumer<T>(IQuorumStore store, ILogger logger) : I
             return;
         }
 
-        await CarryOutAsync(message, work);
+        if (!await IsLeftToSchedulerAsync(message, delivery, work))
+        {
+            await CarryOutAsync(message, work);
+        }
     }
+
+    /// <summary>If true, nothing is done now. The sender still gets the result of a later command with the same request id.</summary>
+    protected virtual Task<bool> IsLeftToSchedulerAsync(T message, Delivery delivery, IQuorumTransaction work) => Task.FromResult(false);
 
     protected abstract Task CarryOutAsync(T message, IQuorumTransaction work);
 }

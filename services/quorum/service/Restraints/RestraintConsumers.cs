@@ -1,4 +1,5 @@
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Bus;
 using Quorate.Quorum.Core.Restraints;
 using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Service.Orders;
@@ -22,11 +23,15 @@ internal sealed class UnlockServicesConsumer(IQuorumStore store, RestraintKeeper
         keeper.ApplyAsync(work, message, static state => Restraint.Lock(state, isOn: false));
 }
 
-/// <summary>Takes a node out of use.</summary>
+/// <summary>Takes a node out of use. A scheduler examines a program's command first, and repeats it unless it refuses it.</summary>
 internal sealed class DrainNodeConsumer(
     IQuorumStore store, RestraintKeeper keeper, ActiveConfiguration configuration, ILogger<DrainNodeConsumer> logger)
     : OrderConsumer<DrainNode>(store, logger)
 {
+    protected override async Task<bool> IsLeftToSchedulerAsync(DrainNode message, Delivery delivery, IQuorumTransaction work) =>
+        delivery is { IsFromProgram: true, IsExpired: false } && message.IsForced != true
+        && configuration.Current.FindNode(message.Node) is not null && await work.Orders.FindAsync(message.RequestId) is null;
+
     protected override Task CarryOutAsync(DrainNode message, IQuorumTransaction work)
     {
         DrainRequest request = new(message.Node, message.RequestId, message.AllowsRestart == true);

@@ -10,15 +10,23 @@ internal static class ControlPlaneLoss
     private const string ThreeMachines = "Run the control plane on three machines.";
 
     /// <summary>Why recovery would stop, and the remedy; null if it would continue.</summary>
-    public static (string Effect, string Remedy)? Of(NodeName node, ClusterView cluster) => cluster.ControlPlane is not { } plane ? null
-        : plane.IsPair == true ? OfPair(node, plane.Servers ?? []) ?? OfOutage(cluster, plane)
+    /// <remarks>The server of a pair hands over before a planned stop, which therefore needs no takeover.</remarks>
+    public static (string Effect, string Remedy)? Of(NodeName node, ClusterView cluster, bool isPlanned = false) =>
+        cluster.ControlPlane is not { } plane ? null
+        : plane.IsPair == true ? OfPair(node, plane.Servers ?? [], isPlanned) ?? OfOutage(cluster, plane)
         : OfServers(node, plane.Servers ?? [], plane.ActiveBroker is not null)
             ?? (ReplicaHosts.EffectOfLosing(node, plane) is { } effect ? (effect, ThreeMachines) : OfStandbys(node, plane))
             ?? OfOutage(cluster, plane);
 
-    private static (string, string)? OfPair(NodeName node, IReadOnlyList<ServerView> servers)
+    private static (string, string)? OfPair(NodeName node, IReadOnlyList<ServerView> servers, bool isPlanned)
     {
-        string[] needs = [Problems.Takeover, Problems.Witness, Problems.Etcd, Problems.Database, Problems.Broker, Problems.Quorum];
+        string[] needs = [Problems.Witness, Problems.Etcd, Problems.Database, Problems.Broker, Problems.Quorum];
+        needs = isPlanned ? needs : [Problems.Takeover, .. needs];
+        if (isPlanned && !servers.Any(server => IsHost(server.Name, node)))
+        {
+            return null;
+        }
+
         if (servers.FirstOrDefault(server => !IsHost(server.Name, node)) is not { } other)
         {
             return ("recovery stops: the cluster has only one server", "Join the second machine.");
@@ -79,7 +87,7 @@ internal static class ControlPlaneLoss
             ? ("no service fails over while the broker is unavailable", "Restore the broker.")
             : null;
 
-    private static bool IsHost(string host, NodeName node) =>
+    public static bool IsHost(string host, NodeName node) =>
         host.Equals(node.Value, StringComparison.OrdinalIgnoreCase)
         || host.Equals(node.Value.Split('.')[0], StringComparison.OrdinalIgnoreCase)
         || host.StartsWith($"{node}.", StringComparison.OrdinalIgnoreCase);

@@ -61,7 +61,8 @@ internal static class ClusterFindings
 
     private static FindingView OfNode(NodeView node, ClusterView cluster) => (node.State switch
     {
-        NodeState.Online => New("node-drained", Warning, $"{node.Name} is drained.", $"Run: quorate undrain {ShellWord.Of(node.Name)}"),
+        NodeState.Online => New(
+            "node-drained", Warning, $"{node.Name} is {node.DrainState ?? "drained"}.", $"Run: quorate undrain {ShellWord.Of(node.Name)}"),
         NodeState.Lost => New(
             "node-lost", Critical,
             $"{node.Name} is lost and not yet fenced.{(AcknowledgementRisk.Of(node.Name, cluster) is { } risk ? $" {risk}." : "")}",

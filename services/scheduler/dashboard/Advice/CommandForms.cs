@@ -31,6 +31,8 @@ internal static class CommandForms
         Dialog("drain NODE", OrderName.Drain),
         Dialog("drain NODE --allow-restart", Commands.DrainRestarting),
         Dialog("undrain NODE", OrderName.Undrain),
+        Dialog("roll resume", CommandCatalogue.ResumeRollName),
+        Dialog("roll cancel", CommandCatalogue.CancelRollName),
         Dialog("simulate --down NODE", Commands.SimulateLoss),
         Dialog("maintenance on", OrderName.MaintenanceOn),
         Dialog("maintenance off", OrderName.MaintenanceOff),
@@ -43,6 +45,7 @@ internal static class CommandForms
         .. Pages(OfService("cause"), "why SERVICE", "wait SERVICE"),
         Page("history SERVICE", OfService("history")),
         Page("logs SERVICE", OfService("output")),
+        .. Pages(_ => "#/roll", "roll status", "roll status --watch"),
         Page("events", _ => "#/timeline?show=events"),
         Page("operations", _ => "#/operations"),
         Page("messages", _ => "#/messages"),
@@ -66,6 +69,7 @@ internal static class CommandForms
         .. Shell(OnServer, "broker users", "fence NODE --force", "fence ack NODE --start-alone", "database grant", "database revoke"),
         .. Shell(OnMachine, "init", "join", "node refresh", "node resume", "health", "import pacemaker", "report"),
         .. Shell("in a shell on any node", "timing", "rg_test", "demo", "drill", "attributes", "attributes set", "attributes delete"),
+        .. Shell("in a shell on any node", "roll", "node wait", "drain NODE --force", "undrain NODE --return"),
     ];
 
     private static CommandForm Dialog(string words, string command) => new(

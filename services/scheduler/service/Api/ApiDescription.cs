@@ -28,10 +28,12 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["health"] = "Only services with this health: ok, degraded, down, unknown or off. May be repeated or comma-separated.",
         ["isDrill"] = "True to test the fence devices, also a refuted one. It applies only to a drained node that runs nothing.",
         ["isForced"] = "For a configuration, true skips the check of added and changed resources on the nodes. "
-            + "For a fence, true proceeds even if the database or the quorum depends on the node.",
+            + "For a fence, true proceeds even if the database or the quorum depends on the node. "
+            + "For a drain, true proceeds even if a service would stop, or the cluster needs the machine now.",
         ["last"] = "The number of most recent entries to return. Values above 1000 are reduced to 1000.",
         ["name"] = "The service, node or token. A service name without ':' means service:NAME; slashes are percent-encoded.",
         ["node"] = "Only the services, commands or fencing attempts of this node.",
+        ["nodes"] = "Only these nodes, in this order, separated by commas.",
         ["number"] = "Only messages with this number.",
         ["queue"] = "Only the parked (dead-lettered) messages of this queue.",
         ["requestId"] = "Idempotency key, 1 to 200 characters. A repeated request is executed only once. Generated if omitted.",

@@ -3,12 +3,14 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Queries;
 using Quorate.Scheduler.Service.Diagnostics;
+using Quorate.Scheduler.Service.Maintenance;
 using Quorate.Scheduler.Service.Status;
 
 namespace Quorate.Scheduler.Service.Api;
 
 /// <summary>The queries of the bus: the same answers as HTTP gives, to whoever cannot or does not want to use HTTP.</summary>
-internal sealed class BusQueries(ClusterQueries queries, StatusQuery status, ServiceDiagnostics diagnostics, DoctorQuery doctor)
+internal sealed class BusQueries(
+    ClusterQueries queries, StatusQuery status, ServiceDiagnostics diagnostics, DoctorQuery doctor, RollQuery roll)
     : IQueryHandler<GetCluster>, IQueryHandler<GetService>, IQueryHandler<GetHistory>
 {
     public async Task<object> AnswerAsync(GetCluster query, CancellationToken cancellationToken) => query.View switch
@@ -17,7 +19,8 @@ internal sealed class BusQueries(ClusterQueries queries, StatusQuery status, Ser
             await (query.IncludeControlPlane == true ? status.ReadAsync(cancellationToken) : queries.ClusterAsync(cancellationToken)),
         "doctor" => await doctor.RunAsync(cancellationToken),
         "findings" => await status.FindingsAsync(cancellationToken),
-        _ => UnknownView("doctor or findings"),
+        "roll" => await roll.ReadAsync(showsCommand: false, cancellationToken),
+        _ => UnknownView("doctor, findings or roll"),
     };
 
     public async Task<object> AnswerAsync(GetService query, CancellationToken cancellationToken) => query.View switch

@@ -9,6 +9,7 @@ using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Core.Health;
+using Quorate.Scheduler.Core.Maintenance;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
@@ -58,13 +59,20 @@ internal sealed class ClusterQueries(
         },
         ct);
 
-    /// <summary>Sets the freshness of the cluster and of each node and service.</summary>
-    public static ClusterView WithFreshness(ClusterView cluster, Freshness freshness) => cluster with
+    /// <summary>Sets the freshness of the cluster and of each node and service, and the state of drains, which depends on it.</summary>
+    public static ClusterView WithFreshness(ClusterView cluster, Freshness freshness)
     {
-        Freshness = freshness,
-        Nodes = [.. cluster.Nodes.Select(node => node with { Freshness = freshness })],
-        Services = [.. cluster.Services.Select(service => HealthRules.WithFreshness(service, freshness))],
-    };
+        ClusterView judged = cluster with
+        {
+            Freshness = freshness,
+            Services = [.. cluster.Services.Select(service => HealthRules.WithFreshness(service, freshness))],
+        };
+        return judged with
+        {
+            Nodes =
+                [.. cluster.Nodes.Select(node => node with { Freshness = freshness, DrainState = DrainProgress.StateOf(node, judged) })],
+        };
+    }
 
     /// <summary>What was taken out of the configuration stays in sight until it is proven to run nowhere.</summary>
     private static bool IsShown(ClusterConfiguration configuration, ServiceView service) =>

@@ -9,9 +9,10 @@ namespace Quorate.Scheduler.Service.Api;
 /// <summary>Records what a request has done at once, as a command with its author.</summary>
 internal sealed class CommandAudit(CommandAuthor author, TimeProvider time)
 {
-    public async Task RecordAsync(UnitOfWork work, string command, string reason, CancellationToken ct)
+    public async Task<CommandAnswered> RecordAsync(
+        UnitOfWork work, string command, string reason, CancellationToken ct, string? requestId = null)
     {
-        string id = CommandIntake.NewRequestId();
+        string id = CommandIntake.RequestIdOf(requestId);
         CommandAnswered answer = new()
         {
             RequestId = id,
@@ -26,5 +27,6 @@ internal sealed class CommandAudit(CommandAuthor author, TimeProvider time)
         await OperationStore.AddAnsweredAsync(work, answer, now, ct);
         await EventStore.AppendAsync(work, now, "operation", null, null, EventText.Of(answer), answer, ct);
         await work.Outbox.PublishAsync(answer, OperationRow.Cluster);
+        return answer;
     }
 }

@@ -74,12 +74,24 @@ internal sealed class CommandIntake(
     /// <summary>Stores a command about a node or the cluster, and publishes it; a known request id is not published again.</summary>
     /// <param name="order">The request id, the command and its arguments, as <see cref="MessageOf"/> reads them.</param>
     /// <param name="ct">Cancels the request.</param>
-    public Task<OperationRow?> PassOnAsync(OperationRow order, CancellationToken ct)
+    public Task<OperationRow?> PassOnAsync(OperationRow order, CancellationToken ct) => AcceptAsync(Stamped(order), ct);
+
+    /// <summary>The same in the caller's transaction, and with the caller's author, for a command about a node or one service.</summary>
+    public async Task PublishAsync(UnitOfWork work, OperationRow order, CancellationToken ct)
+    {
+        if ((await OperationStore.AddAsync(work, Stamped(order), ct)).Operation == order.Operation)
+        {
+            (object message, string orderingKey) = MessageOf(order);
+            await work.Outbox.PublishAsync(message, orderingKey);
+        }
+    }
+
+    private OperationRow Stamped(OperationRow order)
     {
         order.Operation = Guid.NewGuid().ToString("N");
         order.State = OperationRow.Accepted;
         order.RequestedAt = time.GetUtcNow().ToUnixTimeMilliseconds();
-        return AcceptAsync(order, ct);
+        return order;
     }
 
     private async Task<OperationRow?> AcceptAsync(OperationRow wanted, CancellationToken ct)

@@ -9,6 +9,12 @@ internal static class CommandResults
 {
     public static IResult Refused(ResultCode code, string reason) => TypedResults.Conflict(CommandResponse.Refused(code, reason));
 
+    /// <summary>The result of a command that did not become an operation.</summary>
+    public static CommandAnswered Refusal(ICommand command, IReadOnlyList<string> reasons, ResultCode code = ResultCode.Invalid) => new()
+    {
+        RequestId = command.RequestId, Operation = "", Result = code, Code = (int)code, IsRefused = true, Reasons = reasons,
+    };
+
     /// <summary>Waits for the result. If there is none in time, the response is 202.</summary>
     /// <param name="intake">The intake that has stored the command.</param>
     /// <param name="stored">The row with the command's request id; null if too many commands are waiting.</param>

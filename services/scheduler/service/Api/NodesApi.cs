@@ -5,6 +5,8 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Outbox;
+using Quorate.Scheduler.Service.Maintenance;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -31,7 +33,9 @@ internal static class NodesApi
         api.MapPost("/nodes/{name}/drain", PostDrainAsync)
             .WithSummary("Move all services off a node, and start none there until it is undrained.")
             .AnswersCommandAbout().HasBody<CommandRequest>("Optional. A guest whose migration fails stays, unless allowsRestart is true.")
-            .Uses(RequestFields.OfCommand("allowsRestart"));
+            .Uses(RequestFields.OfCommand("allowsRestart isForced"));
+        api.MapGet("/nodes/{name}/readiness", GetReadinessAsync)
+            .WithSummary("Whether the machine of a node may go down now, and whether it is back with all its engines.");
         api.MapPost("/nodes/{name}/undrain", PostUndrainAsync)
             .WithSummary("Let a drained node run services again.")
             .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand());
@@ -54,6 +58,30 @@ internal static class NodesApi
     private static Task<IResult> PostUndrainAsync(
         string name, HttpRequest http, CommandIntake intake, ClusterQueries queries, CancellationToken ct, string? wait = null) =>
         OrderAsync(name, http, intake, queries, wait, OrderName.Undrain, ct);
+
+    private static async Task<Results<Ok<NodeReadiness>, NotFound<ProblemDetails>>> GetReadinessAsync(
+        string name, HttpRequest http, ReadinessQuery readiness, ClusterQueries queries, CancellationToken ct) =>
+        new NodeName(ApiInput.Decoded(http, name)) is var node && queries.FindNode(node) is null
+            ? UnknownNode(node, queries)
+            : TypedResults.Ok(await readiness.ReadAsync(await readiness.StatusAsync(ct), node, allowsRestart: false, ct));
+
+    private static NotFound<ProblemDetails> UnknownNode(NodeName node, ClusterQueries queries) => ApiInput.NotFound(
+        ResultCodeText.Of(ResultCode.NoNode),
+        $"no node {node} is configured or a member; GET /api/nodes lists them{queries.Suggest(node)}");
+
+    /// <summary>Returns the refusal, if any.</summary>
+    private static async Task<IResult?> AdmitDrainAsync(DrainNode drain, IServiceProvider services, CancellationToken ct)
+    {
+        DrainAdmission admission = services.GetRequiredService<DrainAdmission>();
+        await admission.ExamineAsync(drain, ct);
+        if (admission.Refusal.Count > 0)
+        {
+            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, admission.Refusal));
+        }
+        await services.GetRequiredService<UnitOfWorkFactory>().Create()
+            .RunAsync((work, token) => admission.NoteAsync(work, drain.Node, token), ct);
+        return null;
+    }
 
     private static Task<IResult> PostMaintenanceAsync(string state, HttpRequest http, CommandIntake intake, CancellationToken ct, string? wait = null) =>
         SwitchAsync("maintenance", state, OrderName.MaintenanceOn, OrderName.MaintenanceOff, http, intake, wait, ct);
@@ -104,8 +132,7 @@ internal static class NodesApi
         MemberNode? member = await queries.MemberAsync(node, ct);
         if (member is null && queries.FindNode(node) is null)
         {
-            return ApiInput.NotFound(ResultCodeText.Of(ResultCode.NoNode),
-                $"no node {node} is configured or a member; GET /api/nodes lists them{queries.Suggest(node)}");
+            return UnknownNode(node, queries);
         }
         (CommandRequest? body, double seconds, string fault) = await ApiInput.ReadCommandAsync(http, wait, ct);
         if (body is null)
@@ -132,6 +159,11 @@ internal static class NodesApi
             AllowsRestart = allowsRestart ? 1 : 0,
             Argument = isDrill ? CommandIntake.Drill : null,
         };
+        DrainNode drain = new() { RequestId = order.RequestId, Node = node, AllowsRestart = allowsRestart, IsForced = body.IsForced };
+        if (command == OrderName.Drain && await AdmitDrainAsync(drain, http.HttpContext.RequestServices, ct) is { } refused)
+        {
+            return refused;
+        }
         bool IsSame(OperationRow stored) =>
             stored.Command == command && stored.Node == node.Value && IsAbout(stored, body) && (stored.AllowsRestart != 0) == allowsRestart;
         return await intake.RespondAsync(await intake.PassOnAsync(order, ct), IsSame, seconds, "/api/nodes", ct);

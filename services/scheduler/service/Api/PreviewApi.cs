@@ -5,6 +5,7 @@ using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Scheduler.Service.Maintenance;
 
 namespace Quorate.Scheduler.Service.Api;
 
@@ -20,8 +21,8 @@ internal static class PreviewApi
         .WithSummary("Simulates one service, node or cluster command. Changes nothing.");
 
     private static async Task<Results<Ok<CommandPreview>, BadRequest<ProblemDetails>, NotFound<ProblemDetails>>> GetAsync(
-        Simulation simulation, ClusterQueries queries, CancellationToken ct,
-        string? command = null, string? service = null, string? node = null)
+        Simulation simulation, ClusterQueries queries, ReadinessQuery readiness, CancellationToken ct,
+        string? command = null, string? service = null, string? node = null, string? allowsRestart = null)
     {
         NodeName? target = string.IsNullOrEmpty(node) ? null : new NodeName(node);
         if (ProblemWith(command ?? "", service, target) is { } invalid)
@@ -47,6 +48,12 @@ internal static class PreviewApi
             return isUnknownName ? UnknownName(problem) : ApiInput.BadRequest(problem);
         }
         refusal ??= view.Answers is [{ IsRefused: true } answer] ? string.Join("; ", answer.Reasons) : null;
+        if (command == OrderName.Drain && target is { } drained
+            && (await readiness.ReadAsync(await readiness.StatusAsync(ct), drained, allowsRestart == "true", ct))
+                .Obstacles is [_, ..] obstacles)
+        {
+            refusal = string.Join(' ', obstacles);
+        }
         return TypedResults.Ok(new CommandPreview { Refusal = refusal, Simulation = view });
     }
 

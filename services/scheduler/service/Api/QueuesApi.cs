@@ -46,7 +46,8 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units, 
         MemberNode[] nodes = [.. (membership?.Nodes ?? []).Where(node => node.Incarnation is not null)];
         return
         [
-            QueueNames.Scheduler, QueueNames.SchedulerHints, QueueNames.SchedulerQueries, QueueNames.Quorum, QueueNames.QuorumHints,
+            QueueNames.Scheduler, QueueNames.SchedulerHints, QueueNames.SchedulerQueries, QueueNames.SchedulerMaintenance,
+            QueueNames.Quorum, QueueNames.QuorumHints,
             .. nodes.Select(node => QueueNames.Executor(node.Name, node.Incarnation!.Value)), // set: the line above
             // There is one where a node looks after clients of NFS exports; what is not there is not shown.
             .. nodes.Select(node => QueueNames.Rmtab(node.Name)),

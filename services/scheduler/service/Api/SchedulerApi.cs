@@ -8,6 +8,7 @@ using Quorate.Contracts.Views;
 using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Health;
+using Quorate.Scheduler.Service.Maintenance;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Tokens;
 
@@ -45,6 +46,7 @@ internal static class SchedulerApi
         CallerApi.Map(api);
         TokensApi.Map(api);
         NodesApi.Map(api);
+        RollApi.Map(api);
         AttributesApi.Map(api);
         ConfigurationApi.Map(api);
         MessagesApi.Map(api);

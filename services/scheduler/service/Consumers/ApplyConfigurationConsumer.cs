@@ -57,14 +57,6 @@ internal sealed class ApplyConfigurationConsumer(EditPreview preview, Configurat
         return await OperationStore.FindAsync(work, message.RequestId, cancellationToken) is not null;
     }
 
-    private static CommandAnswered Refused(ApplyConfiguration message, string reason) => new()
-    {
-        RequestId = message.RequestId,
-        Operation = "",
-        Result = Contracts.ResultCode.Invalid,
-        Code = (int)Contracts.ResultCode.Invalid,
-        IsRefused = true,
-        Reasons = [reason],
-        Changed = false,
-    };
+    private static CommandAnswered Refused(ApplyConfiguration message, string reason) =>
+        CommandResults.Refusal(message, [reason]) with { Changed = false };
 }

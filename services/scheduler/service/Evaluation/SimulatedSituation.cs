@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
-using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Maintenance;
 using Quorate.Scheduler.Core.Placement.Forecasts;
 using Quorate.Scheduler.Service.Store;
 
@@ -31,24 +31,10 @@ internal sealed record SimulatedSituation(EvaluationInput Live, EvaluationInput 
     public static EvaluationInput Assume(EvaluationInput live, ClusterConfiguration configuration, ImmutableSortedSet<NodeName> down, DateTimeOffset now)
     {
         bool isConfigurationNew = configuration.Digest != live.Configuration.Digest;
-        MemberNode[] nodes = [.. live.Newest.Nodes.Select(node => down.Contains(node.Name) && node.Incarnation is not null ? Gone(node, now) : node)];
-        bool isRecounted = isConfigurationNew || configuration.Quorum.TieBreaker is not null;
-        VoteCount count = VoteCount.Of(configuration, nodes);
-        int votes = isRecounted
-            ? count.Votes
-            : live.Newest.Votes - live.Newest.Nodes.Where(node => IsOnline(node) && down.Contains(node.Name)).Sum(node => node.Votes);
-        int needed = isRecounted ? count.Needed : live.Newest.VotesNeeded;
         HashSet<ServiceName> known = [.. live.Services.Select(service => service.Record.Name)];
         return live with
         {
-            Newest = live.Newest with
-            {
-                Generation = live.Newest.Generation + 1,
-                Nodes = nodes,
-                Votes = votes,
-                VotesNeeded = needed,
-                IsQuorate = live.Newest.IsQuorate && votes >= needed,
-            },
+            Newest = QuorumForecast.Without(live.Newest, configuration, down, now, isRecounted: isConfigurationNew),
             Configuration = configuration,
             // As when a configuration comes into force: each service of it has a row.
             Services =
@@ -87,9 +73,4 @@ internal sealed record SimulatedSituation(EvaluationInput Live, EvaluationInput 
 
         static (ServiceName, ForecastAction, NodeName?) EffectOf(ServiceForecast one) => (one.Before.Name, one.Action, one.Node);
     }
-
-    private static bool IsOnline(MemberNode node) => node.State == NodeState.Online;
-
-    private static MemberNode Gone(MemberNode node, DateTimeOffset now) =>
-        node.State is NodeState.Fenced or NodeState.Left ? node : node with { State = NodeState.Fenced, Since = now };
 }

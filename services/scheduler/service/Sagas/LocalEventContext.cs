@@ -14,13 +14,14 @@ internal class LocalEventContext : DispatchProxy
 {
     private static readonly ReceiveContext NoTransport = Create<ReceiveContext, LocalEventContext>();
 
-    private ServiceSaga? _saga;
+    private object? _saga;
 
-    public static BehaviorContext<ServiceSaga> For(ServiceStateMachine machine, ServiceSaga saga)
+    public static BehaviorContext<TSaga> For<TSaga>(MassTransitStateMachine<TSaga> machine, TSaga saga)
+        where TSaga : class, SagaStateMachineInstance
     {
-        SagaConsumeContext<ServiceSaga> context = Create<SagaConsumeContext<ServiceSaga>, LocalEventContext>();
+        SagaConsumeContext<TSaga> context = Create<SagaConsumeContext<TSaga>, LocalEventContext>();
         ((LocalEventContext)context)._saga = saga;
-        return new MassTransitStateMachine<ServiceSaga>.BehaviorContextProxy(machine, context, machine.Initial.Enter);
+        return new MassTransitStateMachine<TSaga>.BehaviorContextProxy(machine, context, machine.Initial.Enter);
     }
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => targetMethod?.Name switch

@@ -185,5 +185,8 @@ internal static class SchedulerSchema
         "ALTER TABLE scheduler_operation ADD COLUMN argument TEXT",
         "CREATE TABLE scheduler_token (hash TEXT PRIMARY KEY, name TEXT NOT NULL, role TEXT NOT NULL, expires_at BIGINT)",
         "CREATE TABLE scheduler_finding (part TEXT PRIMARY KEY, document TEXT NOT NULL)",
+        "CREATE TABLE scheduler_drain (node TEXT PRIMARY KEY, document TEXT NOT NULL)",
+        "CREATE TABLE scheduler_roll (id INTEGER PRIMARY KEY, state TEXT, version BIGINT NOT NULL, document TEXT)",
+        "INSERT INTO scheduler_roll (id, version) VALUES (1, 0)",
     ];
 }

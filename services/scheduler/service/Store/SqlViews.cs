@@ -31,7 +31,7 @@ internal static class SqlViews
     public const string GrantReader = $"""
         GRANT USAGE ON SCHEMA quorate TO {Reader};
         GRANT SELECT ON quorate.cluster, quorate.nodes, quorate.services, quorate.transitions, quorate.operations TO {Reader};
-        GRANT SELECT ON quorate.events, quorate.configurations, quorate.attributes, quorate.findings TO {Reader}
+        GRANT SELECT ON quorate.events, quorate.configurations, quorate.attributes, quorate.findings, quorate.roll TO {Reader}
         """;
 
     /// <summary>The configuration in force.</summary>
@@ -54,6 +54,28 @@ internal static class SqlViews
 
     private const string Checks = ", scheduler_service.verdict::jsonb ->> 'checkResult' AS check_result"
         + ", COALESCE((scheduler_service.verdict::jsonb ->> 'isDisplaced')::boolean, FALSE) AS is_displaced";
+
+    private const string NodeDetails = ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
+        + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems" + Freshness
+        + ", COALESCE((member ->> 'isFlapping')::boolean, FALSE) AS is_flapping, member ->> 'boot' AS boot"
+        + ", (member ->> 'ridesThroughUntil')::timestamptz AS rides_through_until"
+        + ", NULLIF(member -> 'fenceDevices', 'null'::jsonb) AS fence_devices";
+
+    /// <summary>The same rule as <see cref="Core.Maintenance.DrainProgress.StateOf"/>.</summary>
+    private const string DrainState = """
+        , CASE WHEN (member ->> 'isDrained')::boolean IS NOT TRUE THEN NULL
+               WHEN EXISTS (
+                   SELECT FROM quorate.services AS s
+                   WHERE s.owner = node ->> 'name' OR (s.last_owner = node ->> 'name' AND 'held' = ANY (s.flags))
+                       OR (s.is_displaced AND s.health <> 'off'
+                           AND NOT (s.state = 'started' AND s.health IN ('ok', 'degraded')
+                               AND COALESCE(s.check_result, 'passed') = 'passed')
+                           AND NOT EXISTS (
+                               SELECT FROM jsonb_array_elements(membership.document -> 'nodes') AS other
+                               WHERE (other ->> 'isDrained')::boolean AND other ->> 'name' = s.last_owner
+                                   AND s.last_owner <> node ->> 'name')))
+               THEN 'draining' ELSE 'drained' END AS drain_state
+        """;
 
     /// <summary>In the order they are applied.</summary>
     public static readonly IReadOnlyList<string> Migrations =
@@ -136,11 +158,7 @@ internal static class SqlViews
                 AND stored.incarnation IS NOT NULL AND member ->> 'incarnation' IS NOT NULL
                 AND (member ->> 'incarnation' <> stored.incarnation OR member ->> 'state' IN ('fenced', 'left')))
         """,
-        Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
-            + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems" + Freshness
-            + ", COALESCE((member ->> 'isFlapping')::boolean, FALSE) AS is_flapping, member ->> 'boot' AS boot"
-            + ", (member ->> 'ridesThroughUntil')::timestamptz AS rides_through_until"
-            + ", NULLIF(member -> 'fenceDevices', 'null'::jsonb) AS fence_devices"),
+        Nodes(more: NodeDetails),
         ServicesWithClones(more: Checks),
         // Without a scheduler nobody stores that the state is unconfirmed, and the list must not look empty then.
         $"""
@@ -156,6 +174,24 @@ internal static class SqlViews
         """,
         ServicesWithClones(
             more: Checks + ", (scheduler_service.verdict::jsonb ->> 'interruptedRunAt')::timestamptz AS interrupted_run_at"),
+        Nodes(more: NodeDetails + DrainState),
+        // The command and its output can hold secrets.
+        """
+        CREATE OR REPLACE VIEW quorate.roll AS
+        SELECT roll ->> 'id' AS id,
+               lower(state) AS state,
+               roll ->> 'reason' AS reason,
+               (roll ->> 'reboots')::boolean AS reboots,
+               roll ->> 'author' AS author,
+               (roll ->> 'startedAt')::timestamptz AS started_at,
+               (roll ->> 'endedAt')::timestamptz AS ended_at,
+               entry.position::integer AS position,
+               entry.node ->> 'name' AS node,
+               entry.node ->> 'step' AS step,
+               (entry.node ->> 'exitCode')::integer AS exit_code
+        FROM (SELECT state, replace(document, '\u0000', '\ufffd')::jsonb AS roll FROM scheduler_roll) AS stored,
+            jsonb_array_elements(roll -> 'nodes') WITH ORDINALITY AS entry (node, position)
+        """,
     ];
 
     private static string ServicesWithClones(string more) =>

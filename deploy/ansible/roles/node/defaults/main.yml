@@ -5,4 +5,5 @@ quorate_package: ""
 quorate_update_cache: true
 quorate_adopt: false
 quorate_replace: false
+quorate_roll: false
 quorate_cluster_name: quorate

@@ -3,7 +3,7 @@ argument_specs:
     short_description: Install Quorate, and create or join a cluster
     description:
       - Installs the package. If no machine of the group has a cluster, the first creates one. The others join, one at a time.
-      - Needs root and the linear strategy. It never removes a machine or restarts one that is set up.
+      - Needs root and the linear strategy. It never removes a machine, and restarts one only with I(quorate_roll).
     author: Quorate developers
     options:
       quorate_group:
@@ -34,6 +34,10 @@ argument_specs:
         default: false
       quorate_replace:
         description: A machine that joins takes the place of the one that had its node name, which must be down.
+        type: bool
+        default: false
+      quorate_roll:
+        description: Restart the machines that still run an earlier package, with C(quorate roll). This moves their services and back.
         type: bool
         default: false
       quorate_cluster_name:

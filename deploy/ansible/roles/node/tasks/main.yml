@@ -26,3 +26,7 @@
     state: started
     enabled: true
   when: _quorate_machine.is_complete and not _quorate_machine.is_witness
+
+- name: Complete an upgrade
+  ansible.builtin.import_tasks: roll.yml
+  when: quorate_roll | bool

@@ -18,6 +18,9 @@ public sealed record ServiceStatusFailed
 
     public string Detail { get; init; } = "";
 
+    /// <summary>How long ago the resource was last seen to work; null if that is unknown, or was just before the failure.</summary>
+    public long? WorkedMillisecondsAgo { get; init; }
+
     /// <summary>True if a restart on this node is not expected to help. A restart policy then prefers another node.</summary>
     public bool NeedsAnotherNode { get; init; }
 }

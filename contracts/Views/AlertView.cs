@@ -32,7 +32,19 @@ public sealed record AlertView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Problem { get; init; }
 
-    /// <summary>The <see cref="FindingView.Code"/> of a finding that began or ended; omitted in other alerts.</summary>
+    /// <summary>The <see cref="FindingView.Code"/> of the cause of an incident; omitted in other alerts.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Code { get; init; }
+
+    /// <summary>The same in all alerts of one incident; omitted in other alerts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Incident { get; init; }
+
+    /// <summary>The severity of the incident's previous alert; omitted in its first.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? FormerSeverity { get; init; }
+
+    /// <summary>The services that the incident has affected; omitted if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ServiceName>? Services { get; init; }
 }

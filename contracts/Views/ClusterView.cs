@@ -46,4 +46,7 @@ public sealed record ClusterView
     /// <summary>All problems and notes, with causes before their effects; only together with <see cref="ControlPlane"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<FindingView>? Findings { get; init; }
+
+    /// <summary>The keys of the findings about planned work that has taken too long. Not serialized.</summary>
+    internal IReadOnlySet<string>? OverdueWork { get; init; }
 }

@@ -46,6 +46,15 @@ public sealed record ServiceView
     /// <summary>When an interrupted run of a timer's job began; null for none, and once a later run has ended.</summary>
     public DateTimeOffset? InterruptedRunAt { get; init; }
 
+    /// <summary>True from a start that has failed on all nodes until one succeeds. Not serialized.</summary>
+    internal bool HasFailedEverywhere { get; init; }
+
+    /// <summary>True if a copy is known beside that of its owner. Not serialized.</summary>
+    internal bool RunsTwice { get; init; }
+
+    /// <summary>True for a primary whose only trouble is that no replica could take over. Not serialized.</summary>
+    internal bool LacksReplica { get; init; }
+
     /// <summary>Whether it should get traffic, by the last state that the scheduler knows; null if it is off. Not serialized.</summary>
     internal bool? IsServing { get; init; }
 

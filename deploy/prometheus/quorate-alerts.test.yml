@@ -35,9 +35,10 @@ tests:
         eval_time: 1h
         exp_samples: []
 
-  - name: relocations and one quick failover
+  - name: relocations, a planned reboot and one quick failover
     interval: 1m
     input_series:
+      - {series: 'quorate_server_problem{job="a",severity="down"}', values: _x20 1x4 stale}
       - {series: 'quorate_quorate{job="a",instance="q1"}', values: 1x60}
       - {series: 'quorate_status_freshness{job="a",instance="s1",state="fresh"}', values: 1x60}
       - {series: 'quorate_transitions_total{job="a",service="web",to="starting"}', values: 0+1x60}
@@ -73,7 +74,8 @@ tests:
       - {series: 'quorate_service_health{job="a",instance="s1",service="web",health="ok"}', values: 1x10 0x49}
       - {series: 'quorate_service_health{job="a",instance="s1",service="web",health="unknown"}', values: 0x10 1x49}
       - {series: 'quorate_service_health{job="a",instance="s1",service="mail",health="ok"}', values: 1x60}
-      - {series: 'quorate_nodes{job="a",state="lost"}', values: 0x10 1x49}
+      - {series: 'quorate_finding{job="a",code="service-unknown",subject="web",severity="critical"}', values: _x10 1x49}
+      - {series: 'quorate_finding{job="a",code="node-lost",subject="n1",severity="critical"}', values: _x10 1x49}
       - {series: 'quorate_fence_warnings{job="a"}', values: 1x60}
     promql_expr_test:
       - expr: group by (alertname, job, service, node) (count_over_time(ALERTS{alertstate="firing"}[1h]))
@@ -90,11 +92,12 @@ tests:
       - {series: 'quorate_status_freshness{job="a",instance="s1",state="fresh"}', values: 1x60}
       - {series: 'quorate_service_health{job="a",instance="s1",service="web",health="ok"}', values: 0x60}
       - {series: 'quorate_service_health{job="a",instance="s1",service="web",health="down"}', values: 1x60}
-      - {series: 'quorate_service_health{job="a",instance="s1",service="mail",health="degraded"}', values: 1x60}
+      - {series: 'quorate_finding{job="a",code="service-down",subject="web",severity="critical"}', values: 1x60}
+      - {series: 'quorate_finding{job="a",code="service-degraded",subject="mail",severity="warning"}', values: 1x60}
       - {series: 'quorate_services{job="a",state="failed"}', values: 1x60}
       - {series: 'quorate_transitions_total{job="a",service="batch",to="recoverable"}', values: 0+1x60}
       - {series: 'quorate_agent_duration_seconds_count{job="a",outcome="timed_out"}', values: 0x10 1x49}
-      - {series: 'quorate_messages_raised_total{job="a",severity="critical"}', values: 0x10 1x49}
+      - {series: 'quorate_messages_raised_total{job="a",number="1230"}', values: 0x10 1x49}
     promql_expr_test:
       - expr: group by (alertname, job, service, node) (count_over_time(ALERTS{alertstate="firing"}[1h]))
         eval_time: 1h
@@ -180,7 +183,7 @@ tests:
     input_series:
       - {series: 'quorate_quorate{job="a",instance="q1"}', values: 1x60}
       - {series: 'quorate_status_freshness{job="a",instance="s1",state="fresh"}', values: 1x60}
-      - {series: 'quorate_server_problem{job="a",severity="down"}', values: 1x60}
+      - {series: 'quorate_finding{job="a",code="control-plane-silent",subject="n2",severity="warning"}', values: 1x60}
       - {series: 'quorate_server_problem{job="a",severity="warning"}', values: 1x60}
       - {series: 'quorate_lease_time_seconds{job="a",instance="q1"}', values: 3x60}
       - {series: 'quorate_lease_time_seconds{job="a",instance="q2"}', values: 3x10 stale}

@@ -1,21 +1,22 @@
 # Prometheus alert rules for Quorate. Add this file to rule_files, and scrape every process of a cluster in one job.
+# A rule pages for an outage. While a scheduler can judge that, the rule takes the severity of its finding.
 # The rules need no adjustment to the lease time or the size of the cluster. See observability.md and runbooks.md in the manual.
 groups:
   - name: quorate-services
     rules:
-      # While the status is not fresh, the health of every service is unknown, and only StatusUnconfirmed fires.
       - alert: ServiceDown
         expr: >-
-          max by (job, service) (quorate_service_health{health=~"ok|degraded|off"}) == 0
-          and on (job) max by (job) (quorate_status_freshness{state="fresh"}) == 1
-        for: 2m
+          max by (job, service) (label_replace(
+          quorate_finding{code=~"service-.+",code!="service-failed",severity="critical"}, "service", "$1", "subject", "(.+)"))
+        for: 15s
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.service }} is down or its health is unknown. See `quorate why {{ $labels.service }}`."}
+        annotations: {summary: "{{ $labels.service }} is down and not being recovered. See `quorate why {{ $labels.service }}`."}
       - alert: ServiceDegraded
-        expr: max by (job, service) (quorate_service_health{health="degraded"}) == 1
-        for: 30m
+        expr: >-
+          max by (job, service) (label_replace(quorate_finding{code=~"service-.+",severity="warning"}, "service", "$1", "subject", "(.+)"))
+        for: 5m
         labels: {severity: ticket}
-        annotations: {summary: "{{ $labels.service }} runs, but needs attention. See `quorate why {{ $labels.service }}`."}
+        annotations: {summary: "{{ $labels.service }} needs attention. See `quorate why {{ $labels.service }}`."}
       - alert: ServiceFailed
         expr: max by (job) (quorate_services{state="failed"}) > 0
         for: 30s
@@ -38,8 +39,8 @@ groups:
         labels: {severity: page}
         annotations: {summary: "Quorum is lost, and services stop. See `quorate status`."}
       - alert: NodeLostAndNotFenced
-        expr: max by (job) (quorate_nodes{state="lost"}) > 0
-        for: 2m
+        expr: max by (job) (quorate_finding{code="node-lost",severity="critical"})
+        for: 15s
         labels: {severity: page}
         annotations: {summary: "The services of a lost node wait for fencing. See `quorate fence log`."}
       - alert: NodeFlapping
@@ -57,7 +58,7 @@ groups:
           min by (job, node) (quorate_lease_margin_seconds)
           < on (job) group_left () min by (job) (quorate_lease_time_seconds) / 3
         for: 20s
-        labels: {severity: page}
+        labels: {severity: ticket}
         annotations: {summary: "Heartbeats of {{ $labels.node }} are late, and its services may stop. Check the network and its load."}
 
   - name: quorate-control-plane
@@ -87,9 +88,9 @@ groups:
         labels: {severity: ticket}
         annotations: {summary: "Check the connections of {{ $labels.instance }} to the broker and the database."}
       - alert: RedundancyLost
-        expr: max by (job, server, kind) (quorate_server_problem{severity="down"}) == 1
+        expr: max by (job, code, subject) (quorate_finding{code=~"control-plane-.+|node-(lost|offline|drained)",severity="warning"})
         for: 1m
-        labels: {severity: page}
+        labels: {severity: ticket}
         annotations: {summary: "One more failure may stop recovery. `quorate status` names the cause."}
       - alert: ServerNeedsAttention
         expr: max by (job, server, kind) (quorate_server_problem{severity="warning"}) == 1
@@ -109,8 +110,9 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations: {summary: "Few replicas can extend the lease of {{ $labels.node }}. With none, a database outage stops its services."}
+      # Two copies of a service, or lost commits.
       - alert: UrgentMessage
-        expr: sum by (job, number, component) (increase(quorate_messages_raised_total{severity=~"emergency|alert|critical"}[5m])) > 0
+        expr: sum by (job, number, component) (increase(quorate_messages_raised_total{number=~"1124|1125|1130|1230"}[5m])) > 0
         labels: {severity: page}
         annotations: {summary: "See `quorate explain {{ $labels.number }}`."}
       - alert: OutboxStandsStill

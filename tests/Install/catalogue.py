@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+import alert_story
 import ansible_stories
 import bus_stories
 import clone_stories
@@ -53,7 +54,8 @@ NEWEST = replace(REPLICATED, name="newest", image=lambda _: images.newest_image(
 CLONES = Needs("clones", THREE, installation.install, lambda _: images.clone_image())
 DEBIAN = Needs("debian", THREE, package_story.install, lambda _: images.daemon_image(), has_workload=False, disks=debian_packages.DISKS)
 ROLLED = Needs(
-    "roll", THREE, roll_stories.install, lambda _: images.daemon_image("roll", roll_stories.DEBS, ()), disks=("postgresql",))
+    "roll", THREE, roll_stories.install, lambda _: images.daemon_image("roll", roll_stories.DEBS, roll_stories.RECEIVERS),
+    disks=("postgresql",))
 CONTAINERS = Needs("containers", THREE, container_stories.install, lambda _: images.engine_image(is_bare=False))
 HOSTS = Needs("hosts", THREE, host_stories.install, lambda _: images.engine_image(is_bare=True), "host", has_workload=False)
 GUESTS = Needs("guests", HOSTED, Cluster.install, lambda options: images.guest_image(options.directory), "guest", (CLIENT,), False)
@@ -220,6 +222,7 @@ CATALOGUE: list[Story | Suite] = [
     _story(DEBIAN, "daemons", package_story.play, (*RESOURCES, "clients/cli"), 840, destroys=True),
     _story(ROLLED, "three", roll_stories.with_clients, DAEMONS + SETUP[:2], 300),
     _story(ROLLED, "upgrade", roll_stories.upgrade, DAEMONS + SETUP, 300, destroys=True),
+    _story(ROLLED, "alerts", alert_story.play, DAEMONS + SETUP[:2], 720, destroys=True),
     _story(replace(ROLLED, layout=PAIR), "pair", roll_stories.with_clients, DAEMONS + SETUP[:2], 240),
     *_group(CONTAINERS, container_stories.STORIES, container_stories.play, RESOURCES, 90),
     *_group(HOSTS, host_stories.STORIES, host_stories.play, (*SETUP, "services/executor"), 240),

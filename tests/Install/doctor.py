@@ -1,6 +1,7 @@
 """Checks in the background that `quorate doctor` does not report a healthy cluster while redundancy is lost."""
 
 import itertools
+import re
 import threading
 import time
 from collections.abc import Callable
@@ -14,6 +15,7 @@ CLOSE_SAMPLE_SECONDS = 1
 CLOSE_WATCH_SECONDS = 35
 REPEAT_SECONDS = 15
 DOCTOR_SECONDS_MAX = 45
+PLANNED_ABSENCE = re.compile(r"^NOTE +\S+ is (offline|draining|drained)\.", re.MULTILINE)
 
 
 class DoctorWatch:
@@ -45,5 +47,6 @@ class DoctorWatch:
             elif time.monotonic() > self._due and (machine := next(self._machines)).is_running:
                 self._due = time.monotonic() + REPEAT_SECONDS
                 self.checks += 1
-                if machine.attempt("quorate doctor", seconds=DOCTOR_SECONDS_MAX).returncode == 0 and (defect := self._redundancy.engines()):
+                result = machine.attempt("quorate doctor", seconds=DOCTOR_SECONDS_MAX)
+                if result.returncode == 0 and not PLANNED_ABSENCE.search(result.stdout) and (defect := self._redundancy.engines()):
                     self._report(f"silent loss of redundancy: doctor on {machine.name} exits with 0, but {defect}")

@@ -89,7 +89,7 @@ def early_acknowledgement(scene: Scene) -> None:
     else:
         until = f"{risk} until 2"
         judge.expect_text(console, f"quorate why {service}", until)
-        _expect_alert(scene, f"#1122: Fencing of node {victim.name}", until)
+        _expect_alert(scene, f"{victim.name} is lost and not yet fenced", until)
     network.heal()
 
 

@@ -85,8 +85,7 @@ def _expect_views(scene: Scene, service: str, is_shown: bool) -> None:
         return any((one["check"], one.get("service")) == ("service", service) and one["severity"] != "note" for one in findings)
 
     def defect() -> str | None:
-        alerts = [alert["event"] for alert in scene.testbed.webhook.alerts if alert.get("code") and alert["kind"] == "service"
-                  and alert["service"] == service]
+        alerts = [alert["event"] for alert in scene.testbed.webhook.alerts if service in alert.get("services", ())]
         query = f"select 'found' from quorate.findings where subject = '{service}'"
         views = {
             "health": api.get(f"/api/services/{service}")["health"] != "ok",

@@ -20,12 +20,14 @@ from shell import Failure, run, say
 from story import Stage
 from testbed import Testbed
 
-DAEMONS = tuple(package for package in PACKAGES if package.name in ("postgresql", "nginx"))
+POSTGRESQL, NGINX = DAEMONS = tuple(package for package in PACKAGES if package.name in ("postgresql", "nginx"))
+RECEIVERS = ("prometheus-alertmanager", "python3-aiosmtpd")  # for the clients' machine
 DEBS = tuple(deb for package in DAEMONS for deb in package.debs)
 CLIENT_POLL_SECONDS = 0.2
 
 
 def install(bed: Testbed, package: Path) -> None:
+    bed.on_each(lambda machine: machine.run("systemctl mask --now prometheus-alertmanager"))
     package_story.start_daemons(bed, DAEMONS)
     installation.install(bed, package)
 
@@ -43,7 +45,7 @@ def with_clients(stage: Stage) -> None:
         def play(scene: Scene) -> None:
             with contextlib.ExitStack() as clients:
                 for trial in trials:
-                    clients.enter_context(_client(trial))
+                    clients.enter_context(client(trial))
                 rolls.reboots(scene, [trial.name for trial in trials])
 
         stage.storm.play("roll", play, True)
@@ -72,20 +74,21 @@ def upgrade(stage: Stage) -> None:
 
 
 @contextlib.contextmanager
-def _client(trial: Trial) -> Iterator[None]:
-    successes, ended = [time.monotonic()], threading.Event()
+def client(trial: Trial) -> Iterator[list[float]]:
+    """Gives the times of its successful requests."""
+    successes, ended = [time.time()], threading.Event()
 
     def ask() -> None:
         while not ended.wait(CLIENT_POLL_SECONDS):
             if trial.is_served():
-                successes.append(time.monotonic())
+                successes.append(time.time())
 
     (thread := threading.Thread(target=ask)).start()
     try:
-        yield
+        yield successes
     finally:
         ended.set()
         thread.join()
-    pause = max(later - earlier for earlier, later in itertools.pairwise([*successes, time.monotonic()]))
+    pause = max(later - earlier for earlier, later in itertools.pairwise([*successes, time.time()]))
     say(f"  {trial.name}: {len(successes) - 1} requests succeeded; the longest pause was {pause:.1f} s")
     trial.expect(pause < trial.seconds_max, f"its client waited for {pause:.0f} s")

@@ -8,6 +8,7 @@ RUNNER = ("test", "scripts/test-*", "scripts/containers.sh")
 
 # The other files in which the stories of a module have their steps, including the pages whose commands they run.
 _FURTHER_FILES = {
+    "alert_story": (f"{BED}/rolls.py", f"{BED}/roll_stories.py"),
     "ansible_stories": (f"{BED}/playbooks.py", f"{BED}/ansible"),
     "bus_stories": ("README.md", "docs/saga.md"),
     "clone_stories": (f"{BED}/clone_*.py", f"{BED}/databases.py", f"{BED}/pacemaker.py"),

@@ -89,7 +89,9 @@ public static class SchedulerHost
         services.AddHostedService<HistoryCleaning>();
         services.AddSingleton<EventBell>();
         services.AddHostedService(static provider => provider.GetRequiredService<EventBell>());
-        services.AddAlerts(builder.Configuration);
+        services.AddAlerts();
+        services.AddAlertTargets(builder.Configuration);
+        services.AddSingleton<Availability.AvailabilityQuery>();
         services.AddHostedService<MembershipRequest>();
         AddStatus(services);
         services.AddHostedService<SharedQueueGate>();

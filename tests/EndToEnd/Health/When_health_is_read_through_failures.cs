@@ -102,6 +102,7 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
         Assert.Matches("^Health: +unknown: n1 is lost", runs[1].Output);
         Assert.Equal(1, runs[2].ExitCode);
         Assert.Equal(["service:web"], (await _readers.QueryAsync(query)).Split('\n').Select(row => row.Split('|')[0]));
+        await UntilFindingAsync("scheduler1", "service-unknown\",severity=\"critical");
         await _alerts.AssertFiringAsync(await _alerts.ScrapeAsync(Replicas), "Service.+|NodeLost.+", "ServiceDown", "NodeLostAndNotFenced");
     }
 
@@ -126,9 +127,15 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
         ClusterView? cluster = await _lab.ClusterAsync();
         Assert.Equal(ServiceState.Started, cluster?.Services.Single(service => service.Name.Name == "web").State);
         Assert.Equal("off", (await _readers.SqlAsync("spare")).Health);
+        await UntilFindingAsync("scheduler2", "no-quorum");
         await _alerts.AssertFiringAsync(
-            await _alerts.ScrapeAsync("quorum1", "quorum2", "scheduler2"), "Service.+|Cluster.+", "ServiceDown", "ClusterNotQuorate");
+            await _alerts.ScrapeAsync("quorum1", "quorum2", "scheduler2"), "Service.+|Cluster.+", "ClusterNotQuorate");
     }
+
+    private Task UntilFindingAsync(string scheduler, string labels) => _lab.WaitAsync(
+        $"the metrics have the finding {labels}",
+        async () => (await _http.GetStringAsync($"{_lab.AddressOf(scheduler)}/metrics")).Contains(labels, StringComparison.Ordinal),
+        LabStory.StepTimeout);
 
     /// <summary>Waits until every interface reports this health, and all that give a reason give the same one.</summary>
     private async Task AgreeAsync(string name, string health, string reason, bool hasDatabase = true)

@@ -47,7 +47,12 @@ public sealed class When_every_fence_attribute_is_a_secret(BrokerWithUsers broke
         string database = await servers.NewPostgresDatabaseAsync();
         await using WebhookReceiver alerts = await WebhookReceiver.StartAsync();
         await using ClusterOfUsers cluster = await ClusterOfUsers.StartAsync(
-            broker, database, new() { ["Quorate:FenceAgentDirectories"] = sandbox.Root, ["Quorate:Alerts:chat:Url"] = alerts.Url });
+            broker, database,
+            new()
+            {
+                ["Quorate:FenceAgentDirectories"] = sandbox.Root, ["Quorate:Alerts:chat:Url"] = alerts.Url,
+                ["Quorate:Alerts:chat:Severity"] = "info",
+            });
         using HttpClient writer = cluster.Connect(ApiRole.Operator, "alice");
         using HttpClient reader = cluster.Connect(ApiRole.Observer, "screen");
         await cluster.UntilAsync("web", ServiceState.Disabled);

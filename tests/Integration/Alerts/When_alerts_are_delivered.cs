@@ -25,7 +25,7 @@ public sealed class When_alerts_are_delivered(RealEngines servers) : IClassFixtu
 
         Assert.Equal(
             ["online n1", "online n2", "online n3", "quorate ", "started n1", "lost n1", "fenced n1", "started n2"],
-            receiver.Received.Where(alert => alert.Event is not ("stopped" or "recovering"))
+            receiver.Received.Where(alert => alert is { Incident: null, Event: not ("stopped" or "recovering") })
                 .Select(alert => $"{alert.Event} {alert.Node}"));
         Assert.Distinct(receiver.Received.Select(alert => alert.Id));
         Assert.Equal("Basic dTpw", receiver.Authorization);
@@ -53,7 +53,7 @@ public sealed class When_alerts_are_delivered(RealEngines servers) : IClassFixtu
         await UntilWarningAsync(cluster, "dropped in the last hour: HTTP status 400");
         await Eventually.HoldsAsync("the next alert", () => receiver.Received.Count >= 4);
 
-        Assert.Equal(["n1", "n2", "n2", "n3"], receiver.Received.Select(alert => $"{alert.Node}"));
+        Assert.Equal(["n1", "n2", "n2", "n3"], receiver.Received.Take(4).Select(alert => $"{alert.Node}"));
     }
 
     [Fact]
@@ -67,9 +67,9 @@ public sealed class When_alerts_are_delivered(RealEngines servers) : IClassFixtu
 
         await cluster.RemoveReplicaAsync(cluster.First);
         await cluster.AddReplicaAsync(With(settings));
-        await Eventually.HoldsAsync("the second attempt", () => receiver.Received.Count == 2);
+        await Eventually.HoldsAsync("the second attempt", () => receiver.Received.Count(alert => alert.Incident is null) == 2);
 
-        Assert.Single(receiver.Received.Distinct());
+        Assert.Single(receiver.Received.Where(alert => alert.Incident is null).Distinct());
     }
 
     [Fact]
@@ -77,21 +77,21 @@ public sealed class When_alerts_are_delivered(RealEngines servers) : IClassFixtu
     {
         DirectoryInfo directory = Directory.CreateTempSubdirectory("quorate-alerts-");
         string works = Path.Combine(directory.FullName, "works"), hangs = Path.Combine(directory.FullName, "hangs");
-        AgentFile.Write(works, "#!/bin/sh\n{ env; cat; } >\"$0.new\"; mv \"$0.new\" \"$0.out\"\n");
+        AgentFile.Write(works, "#!/bin/sh\n{ env; cat; } >\"$0.new\"; mv \"$0.new\" \"$0.$QUORATE_ALERT_EVENT\"\n");
         AgentFile.Write(hangs, "#!/bin/sh\nsleep 600\n");
         await using WebhookReceiver receiver = await WebhookReceiver.StartAsync(WebhookReceiver.Hang);
         await using SchedulerCluster cluster = await StartAsync(
-            1, $"a:Url={receiver.Url}", "a:TimeoutSeconds=300", $"b:Script={works}", "b:Severity=critical", $"c:Script={works}.missing",
+            1, $"a:Url={receiver.Url}", "a:TimeoutSeconds=300", $"b:Script={works}", "b:Kinds=node", $"c:Script={works}.missing",
             $"d:Script={hangs}", "d:TimeoutSeconds=1", "d:RetrySeconds=0");
 
         await FailOverAsync(cluster);
-        await Eventually.HoldsAsync("the script ran", () => File.Exists($"{works}.out"));
+        await Eventually.HoldsAsync("the script ran", () => File.Exists($"{works}.lost"));
         await UntilWarningAsync(cluster, "target c is failing: cannot run");
         await UntilWarningAsync(cluster, "target d were dropped in the last hour: timed out");
 
-        string seen = await File.ReadAllTextAsync($"{works}.out");
+        string seen = await File.ReadAllTextAsync($"{works}.lost");
         directory.Delete(recursive: true);
-        Assert.Single(receiver.Received);
+        Assert.Single(receiver.Received, alert => alert.Incident is null);
         Assert.Matches("(?s)QUORATE_ALERT_NODE=n1\n.*\"event\":\"lost\"", seen);
         Assert.DoesNotContain("QUORATE_TEST", seen, StringComparison.Ordinal);
     }
@@ -102,8 +102,8 @@ public sealed class When_alerts_are_delivered(RealEngines servers) : IClassFixtu
     [InlineData("a:Ulr=secret", "Ulr")]
     [InlineData("a:Script=notify", "absolute")]
     [InlineData("a:Script=/x a:Url=secret", "exactly one")]
-    [InlineData("a:Script=/x a:Kinds=nodes", "Kinds must")]
-    [InlineData("a:Script=/x a:Severity=high", "Severity must")]
+    [InlineData("a:Script=/x a:Kinds=nodes", "kinds must")]
+    [InlineData("a:Script=/x a:Severity=high", "severity must")]
     public void An_invalid_setting_is_reported_without_the_URL(string settings, string expected)
     {
         IConfigurationSection target = new ConfigurationBuilder().AddCommandLine(settings.Split(' ')).Build().GetChildren().Single();
@@ -115,7 +115,10 @@ public sealed class When_alerts_are_delivered(RealEngines servers) : IClassFixtu
     }
 
     private static Action<IServiceCollection> With(string[] settings) => services => services.AddSingleton(TimeProvider.System)
-        .AddAlerts(new ConfigurationBuilder().AddCommandLine([.. settings.Select(setting => $"Quorate:Alerts:{setting}")]).Build());
+        .AddAlertTargets(new ConfigurationBuilder().AddCommandLine(
+        [
+            .. settings.Select(setting => $"{setting.Split(':')[0]}:Severity=info").Concat(settings).Select(one => $"Quorate:Alerts:{one}"),
+        ]).Build());
 
     private async Task<SchedulerCluster> StartAsync(int replicas, params string[] settings)
     {

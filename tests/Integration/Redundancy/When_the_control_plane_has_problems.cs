@@ -45,7 +45,7 @@ public sealed class When_the_control_plane_has_problems(RealEngines engines) : I
 
         Assert.Matches(@"Servers: .*n3 degraded \(database", status.Output);
         Assert.Contains($"Warning: {Stale}. Wait.", status.Output, StringComparison.Ordinal);
-        Assert.Contains(doctor.Findings, finding => finding is { Severity: "critical", Check: "node-loss", Node.Value: "n1" }
+        Assert.Contains(doctor.Findings, finding => finding is { Severity: "warning", Check: "node-loss", Node.Value: "n1" }
             && finding.Text.Contains(Stale, StringComparison.Ordinal));
         Assert.Contains("""quorate_server_problem{kind="database",server="n3",severity="down"} 1""", metrics, StringComparison.Ordinal);
         Assert.Equal([$"degraded n3: {Stale}. Wait.", $"restored n3: Resolved: {Stale}."], Alerts(receiver, "database"));
@@ -127,7 +127,8 @@ public sealed class When_the_control_plane_has_problems(RealEngines engines) : I
         Assert.Matches("^degraded : Messages of .* do not pass through the broker", Assert.Single(Alerts(receiver, "bus")));
         Assert.StartsWith("lost n1: Node n1 is lost", Assert.Single(Alerts(receiver, "node")), StringComparison.Ordinal);
         Assert.Contains((await GetAsync<ClusterView>(replica, "/api/status")).Warnings ?? [], warning => warning.Kind == "bus");
-        Assert.Equal(["critical"], doctor.Findings.Where(one => one.Check == "node-loss").Select(one => one.Severity).Distinct());
+        Assert.Equal("critical", doctor.Status);
+        Assert.Equal(["warning"], doctor.Findings.Where(one => one.Check == "node-loss").Select(one => one.Severity).Distinct());
     }
 
     [Fact]
@@ -149,7 +150,9 @@ public sealed class When_the_control_plane_has_problems(RealEngines engines) : I
         await PassAsync(cluster, "the end", () => Alerts(receiver, "database") is [_, _, ..]);
 
         Assert.Contains(status.Warnings ?? [], warning => warning is { Kind: "redundancy", Subject: "n1", Text: "n1 has 0 MB free." });
-        Assert.Equal(["degraded", "restored"], Alerts(receiver, "database").Select(alert => alert.Split(' ')[0]));
+        Assert.Equal(
+            ["finding critical database-1", "resolved info database-1"],
+            receiver.Received.Where(alert => alert.Problem == "database").Select(one => $"{one.Event} {one.Severity} {one.Incident}"));
     }
 
     public void Dispose() => _directory.Delete(recursive: true);
@@ -193,6 +196,7 @@ public sealed class When_the_control_plane_has_problems(RealEngines engines) : I
         ["Quorate:Replica"] = $"scheduler-{server}",
         ["Quorate:ServerReportFile"] = PathOf(server),
         ["Quorate:Alerts:a:Url"] = receiver.Url,
+        ["Quorate:Alerts:a:Severity"] = "info",
         ["Quorate:Alerts:a:TimeoutSeconds"] = "300",
     };
 

@@ -20,11 +20,11 @@ internal sealed class HonestyJudge(SimulatedCluster cluster, ClusterReport repor
     private readonly World _world = cluster.World;
     private readonly Dictionary<ServiceName, (bool IsWell, long Since)> _truth = [];
     private long _flappedAt;
-    private FindingChanges _changes = FindingChanges.None;
+    private IncidentChanges _changes = IncidentChanges.None;
 
     public NodeName? Drained { get; set; }
 
-    public bool HasOpenAlert => !_changes.Alerted.IsEmpty;
+    public bool HasOpenAlert => !_changes.Open.IsEmpty;
 
     /// <summary>The services that should run and do not, or whose run is about to fail.</summary>
     public ServiceName[] Broken() =>
@@ -64,8 +64,9 @@ internal sealed class HonestyJudge(SimulatedCluster cluster, ClusterReport repor
 
     private void Compare(ClusterView status)
     {
-        _changes = _changes.After(status with { Findings = ClusterFindings.Of(cluster.Configuration, status, []) }, _changes.Alerted);
-        _changes.Events.ToList().ForEach(change => _world.Tell($"alert: {change.Describe()}"));
+        _changes = _changes.After(
+            status with { Findings = ClusterFindings.Of(cluster.Configuration, status, []) }, _changes.Open, report.Now);
+        _changes.Events.ToList().ForEach(change => _world.Tell($"alert: {change.Text}"));
         DoctorView doctor = Doctor.Examine(cluster.Configuration, status, [], null);
         // The flag stays for minutes after the last failure, by design.
         _flappedAt = status.Services.Any(service => service.Flags.Contains("flapping")) ? _world.Now : _flappedAt;
@@ -76,7 +77,7 @@ internal sealed class HonestyJudge(SimulatedCluster cluster, ClusterReport repor
             (bool InHealth, bool InDoctor, bool InAlert) shown = (
                 service.Health is not (ServiceHealth.Ok or ServiceHealth.Off),
                 doctor.Findings.Any(finding => finding.Service == service.Name && Severity.IsProblem(finding)),
-                _changes.Alerted.Any(finding => finding.Service == service.Name));
+                _changes.Open.Any(incident => incident.Keys.Contains($"service/{service.Name}")));
             if (!_truth[service.Name].IsWell && shown != (true, true, true))
             {
                 _world.Violate($"hidden trouble: {service.Name} shows in health, doctor and an alert: {shown}; {service.HealthReason}");

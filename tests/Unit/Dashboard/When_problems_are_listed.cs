@@ -125,26 +125,5 @@ public sealed class When_problems_are_listed
         Assert.Equal(["locked", "db", "app"], problems.Select(problem => problem.Service?.Name ?? problem.Code));
     }
 
-    [Theory]
-    [InlineData("ww..ww..", "")]
-    [InlineData("www.w.w...", "warning end")]
-    [InlineData("wwwccc...", "warning critical end")]
-    [InlineData("cccwww", "critical")]
-    [InlineData("www?????", "warning")]
-    public void A_lasting_change_raises_one_alert(string rounds, string alerts)
-    {
-        (FindingChanges changes, List<string> raised) = (FindingChanges.None, []);
-        foreach (char round in rounds)
-        {
-            ServiceHealth health = round switch { 'w' => ServiceHealth.Degraded, 'c' => ServiceHealth.Down, _ => ServiceHealth.Ok };
-            ClusterView cluster =
-                Views.Cluster(Views.Service("db", health)) with { Freshness = round == '?' ? Freshness.Stale : Freshness.Fresh };
-            changes = changes.After(cluster with { Findings = ClusterFindings.Of(Configuration, cluster, []) }, changes.Alerted);
-            raised.AddRange(changes.Events.Select(change => change.HasEnded ? "end" : change.Finding.Severity));
-        }
-
-        Assert.Equal(alerts, string.Join(' ', raised));
-    }
-
     private static string[] CodesOf(ClusterView cluster) => [.. ClusterFindings.Of(Configuration, cluster, []).Select(one => one.Code!)];
 }

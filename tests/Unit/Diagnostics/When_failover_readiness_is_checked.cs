@@ -71,7 +71,7 @@ public sealed class When_failover_readiness_is_checked
     [Theory]
     [InlineData(true, true, "ok")]
     [InlineData(false, true, "warning")]
-    [InlineData(false, false, "critical")]
+    [InlineData(false, false, "warning")]
     public void One_working_fence_method_is_required(bool first, bool second, string status) =>
         Assert.Equal(status, Examine(Healthy, first, second));
 
@@ -103,16 +103,16 @@ public sealed class When_failover_readiness_is_checked
         SimulatedServiceView stranded =
             new() { Name = Web.Name, State = ServiceState.Started, Owner = Node.Name, Action = "stop", Reason = "", Nodes = [] };
 
-        Assert.Equal("critical", Examine(Healthy with { Loss = Harmless with { IsQuorate = false } }));
-        Assert.Equal("critical", Examine(Healthy with { Loss = Harmless with { Services = [stranded] } }));
+        Assert.Equal("warning", Examine(Healthy with { Loss = Harmless with { IsQuorate = false } }));
+        Assert.Equal("warning", Examine(Healthy with { Loss = Harmless with { Services = [stranded] } }));
         SimulatedServiceView stopping = stranded with { State = ServiceState.Stopping };
         Assert.Equal(Examine(Healthy), Examine(Healthy with { Loss = Harmless with { Services = [stopping] } }));
-        Assert.Equal("critical", Examine(Healthy with { Node = Node with { Name = new("n2") } }));
+        Assert.Equal("warning", Examine(Healthy with { Node = Node with { Name = new("n2") } }));
     }
 
     [Theory]
     [InlineData("n2", "ok")]
-    [InlineData(null, "critical")]
+    [InlineData(null, "warning")]
     public void Losing_an_instance_is_critical_only_if_it_is_the_last(string? survivor, string severity)
     {
         ClusterConfiguration configuration = ClusterConfigurationReader.Read(
@@ -138,8 +138,8 @@ public sealed class When_failover_readiness_is_checked
     }
 
     [Theory]
-    [InlineData("quorum-n1", "scheduler-n2", "critical")]
-    [InlineData("quorum-n2", "scheduler-n1", "critical")]
+    [InlineData("quorum-n1", "scheduler-n2", "warning")]
+    [InlineData("quorum-n2", "scheduler-n1", "warning")]
     [InlineData("quorum-n1 quorum-n2", "scheduler-n1 scheduler-n2", "ok")]
     [InlineData("quorum-n2", "scheduler-n2", "ok")]
     public void Losing_the_last_replica_with_a_node_is_critical(string quorum, string schedulers, string severity)
@@ -162,8 +162,8 @@ public sealed class When_failover_readiness_is_checked
 
     [Theory]
     [InlineData("n1 n2 n3", "", "ok")]
-    [InlineData("n1 n2", "n3", "critical")]
-    [InlineData("n1", "", "critical")]
+    [InlineData("n1 n2", "n3", "warning")]
+    [InlineData("n1", "", "warning")]
     [InlineData("n10 n2", "n1", "ok")]
     public void Losing_the_majority_of_the_brokers_with_a_node_is_critical(string up, string down, string severity)
     {

@@ -115,7 +115,7 @@ public sealed class When_projects_reference_each_other
         "Quorate.Quorum.Service" => ([.. PureProjects, "Quorate.Quorum.Core", FencingDrivers, "Quorate.Hosting"], []),
         "Quorate.Scheduler.Dashboard" => (PureProjects, ["DiffPlex"]),
         "Quorate.Scheduler.Service" =>
-            ([.. PureProjects, "Quorate.Scheduler.Core", "Quorate.Scheduler.Dashboard", "Quorate.Hosting"], []),
+            ([.. PureProjects, "Quorate.Scheduler.Core", "Quorate.Scheduler.Dashboard", "Quorate.Hosting"], ["MailKit"]),
         _ when name.EndsWith(".Core", StringComparison.Ordinal) => (PureProjects, []),
         _ when name.EndsWith(".Service", StringComparison.Ordinal) && ServiceOf(name) is { } service =>
             ([.. PureProjects, $"Quorate.{service}.Core",

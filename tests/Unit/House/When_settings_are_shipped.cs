@@ -20,7 +20,7 @@ public sealed partial class When_settings_are_shipped
     }
 
     private static bool IsOfAlertTarget(string name) => name.Split("__") is ["Alerts", _, var setting]
-        && typeof(SchedulerHost).Assembly.GetType("Quorate.Scheduler.Service.Alerts.AlertTarget")?.GetProperty(setting) is not null;
+        && typeof(SchedulerHost).Assembly.GetType("Quorate.Scheduler.Service.Alerts.AlertSettings")?.GetProperty(setting) is not null;
 
     [GeneratedRegex(@"\bQuorate__(?<name>\w+)")]
     private static partial Regex Setting();

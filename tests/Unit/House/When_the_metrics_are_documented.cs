@@ -32,6 +32,7 @@ public sealed partial class When_the_metrics_are_documented
         Assert.NotEmpty(families);
         string[] labels =
             [.. families.SelectMany(family => MetricCatalogue.All.Single(metric => metric.PrometheusName == family).Labels), "le", "job"];
+        labels = [.. labels, .. Regex.Matches(expression, """, "(\w+)", "\$1",""").Select(replaced => replaced.Groups[1].Value)];
         Assert.All(UsedLabel().Matches(expression).SelectMany(used => used.Groups.Values.Skip(1)).SelectMany(group => group.Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)), label => Assert.Contains(label, labels));
     });
 

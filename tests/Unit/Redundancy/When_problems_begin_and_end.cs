@@ -49,10 +49,10 @@ public sealed class When_problems_begin_and_end
     }
 
     [Theory]
-    [InlineData("etcd", "down", false, "cluster degraded critical")]
-    [InlineData("disk", "warning", false, "cluster degraded warning")]
+    [InlineData("etcd", "down", false, "cluster degraded info")]
+    [InlineData("disk", "warning", false, "cluster degraded info")]
     [InlineData("etcd", "down", true, "cluster restored info")]
-    [InlineData("node", "down", false, "node lost critical")]
+    [InlineData("node", "down", false, "node lost info")]
     public void Each_change_raises_one_alert(string kind, string severity, bool hasEnded, string expected)
     {
         EventView source = new() { Id = "1-1", At = default, Kind = ProblemEvent.Kind, Text = "" };

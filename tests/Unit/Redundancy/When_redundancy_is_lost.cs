@@ -50,7 +50,7 @@ public sealed class When_redundancy_is_lost
     {
         DoctorView view = Examine(Of("n1"), Of("n2"), Of("n3", problems: Problem("n3", kind)));
 
-        Assert.Equal(("critical", $"If n1 fails, recovery stops, with {effect}: {kind} on n3 is broken."), LossOf(view));
+        Assert.Equal(("warning", $"If n1 fails, recovery stops, with {effect}: {kind} on n3 is broken."), LossOf(view));
     }
 
     [Theory]
@@ -82,12 +82,12 @@ public sealed class When_redundancy_is_lost
     }
 
     [Theory]
-    [InlineData("n2", "takeover", "critical")]
-    [InlineData("n2", "witness", "critical")]
-    [InlineData("n2", "database", "critical")]
+    [InlineData("n2", "takeover", "warning")]
+    [InlineData("n2", "witness", "warning")]
+    [InlineData("n2", "database", "warning")]
     [InlineData("n2", "fan", "ok")]
     [InlineData("n1", "takeover", "ok")]
-    [InlineData("n1", "one-copy", "critical")]
+    [InlineData("n1", "one-copy", "warning")]
     public void A_pair_tolerates_a_loss_if_the_other_server_can_take_over(string server, string kind, string severity)
     {
         DoctorView view = Examine([.. "n1 n2".Split(' ').Select(name => new SchedulerReport(
@@ -98,7 +98,7 @@ public sealed class When_redundancy_is_lost
 
     [Theory]
     [InlineData("n1 n2 n3", 2, 0, "ok")]
-    [InlineData("n1 n2 n3", 1, 0, "critical")]
+    [InlineData("n1 n2 n3", 1, 0, "warning")]
     [InlineData("db1 db2 db3", 1, 0, "warning")]
     [InlineData("proxy", 1, 1, "warning")]
     [InlineData("db", 0, 0, "ok")]
@@ -127,7 +127,7 @@ public sealed class When_redundancy_is_lost
     {
         DoctorView view = Examine(Plane with { Brokers = [Part("a:5672", ComponentState.Degraded)] }, [Observations.BusOutage("s1")]);
 
-        Assert.Equal("critical", LossOf(view).Severity);
+        Assert.Equal("warning", LossOf(view).Severity);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class When_redundancy_is_lost
     {
         ControlPlaneView plane = Plane with { QuorumReplicas = [Part("quorum-n1"), Part("quorum-n2", ComponentState.Unknown)] };
 
-        Assert.Equal("critical", LossOf(Examine(plane, [])).Severity);
+        Assert.Equal("warning", LossOf(Examine(plane, [])).Severity);
         Assert.Empty(Observations.OfQuorumReplica("n1", plane.QuorumReplicas));
         Assert.Single(Observations.OfQuorumReplica("n2", plane.QuorumReplicas));
         Assert.Empty(Observations.OfQuorumReplica("n2", [plane.QuorumReplicas[1]]));

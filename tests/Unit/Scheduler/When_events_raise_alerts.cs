@@ -10,10 +10,10 @@ public sealed class When_events_raise_alerts
     private static readonly AlertRules Rules = new("c", new() { Id = "1-1", At = default, Kind = "", Text = "" });
 
     [Theory]
-    [InlineData(ServiceState.Started, ServiceState.Recoverable, "warning service recovering")]
+    [InlineData(ServiceState.Started, ServiceState.Recoverable, "info service recovering")]
     [InlineData(ServiceState.Recoverable, ServiceState.Recovering, "")]
-    [InlineData(ServiceState.Stopping, ServiceState.Failed, "critical service failed")]
-    [InlineData(ServiceState.Starting, ServiceState.Stopped, "warning service stopped")]
+    [InlineData(ServiceState.Stopping, ServiceState.Failed, "info service failed")]
+    [InlineData(ServiceState.Starting, ServiceState.Stopped, "info service stopped")]
     [InlineData(ServiceState.Uninitialized, ServiceState.Disabled, "")]
     [InlineData(ServiceState.Stopped, ServiceState.Starting, "")]
     public void A_service_raises_one_for_each_outcome(ServiceState from, ServiceState to, string expected) => Assert.Equal(
@@ -22,11 +22,11 @@ public sealed class When_events_raise_alerts
 
     [Theory]
     [InlineData("off", "done", "info fencing off")]
-    [InlineData("off", "timedOut", "critical fencing failed")]
-    [InlineData("status", "isOn", "critical fencing failed")]
+    [InlineData("off", "timedOut", "info fencing failed")]
+    [InlineData("status", "isOn", "info fencing failed")]
     [InlineData("status", "isOff", "")]
-    [InlineData("on", "failed", "warning fencing failed")]
-    public void A_fence_action_is_critical_if_it_blocks_recovery(string action, string outcome, string expected)
+    [InlineData("on", "failed", "info fencing failed")]
+    public void A_fence_action_raises_one_if_it_fails_or_cuts_the_power(string action, string outcome, string expected)
     {
         FenceAttempted attempt = Activator.CreateInstance<FenceAttempted>() with { Action = action, Outcome = outcome };
 
@@ -34,9 +34,10 @@ public sealed class When_events_raise_alerts
     }
 
     [Theory]
-    [InlineData(1, "critical cluster message")]
+    [InlineData(1, "info cluster message")]
+    [InlineData(1130, "critical cluster message")]
     [InlineData(1230, "critical service stray")]
-    [InlineData(1231, "warning service stray")]
+    [InlineData(1231, "info service stray")]
     [InlineData(1232, "info service stray-ended")]
     [InlineData(68, "")]
     [InlineData(9999, "")]
@@ -54,11 +55,11 @@ public sealed class When_events_raise_alerts
         MembershipChanged lost = healthy with { IsQuorate = false, Nodes = [node with { State = NodeState.Lost }] };
 
         Assert.Empty(Rules.Of(unhealthy, unhealthy));
-        Assert.Equal("warning node unhealthy", Describe(Rules.Of(healthy, unhealthy)));
+        Assert.Equal("info node unhealthy", Describe(Rules.Of(healthy, unhealthy)));
         Assert.Equal("info node healthy", Describe(Rules.Of(unhealthy, healthy)));
-        Assert.Equal("warning node flapping", Describe(Rules.Of(healthy, flapping)));
+        Assert.Equal("info node flapping", Describe(Rules.Of(healthy, flapping)));
         Assert.Equal("info node stable", Describe(Rules.Of(flapping, healthy)));
-        Assert.Equal("critical node lost, critical cluster inquorate", Describe(Rules.Of(unhealthy, lost)));
+        Assert.Equal("info node lost, info cluster inquorate", Describe(Rules.Of(unhealthy, lost)));
     }
 
     private static string Describe(IEnumerable<AlertView> alerts) =>

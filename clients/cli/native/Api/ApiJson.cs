@@ -30,6 +30,9 @@ namespace Quorate.Cli.Api;
 [JsonSerializable(typeof(DoctorView))]
 [JsonSerializable(typeof(NodeReadiness))]
 [JsonSerializable(typeof(RollView))]
+[JsonSerializable(typeof(AlertTargetRequest))]
+[JsonSerializable(typeof(AlertTargetView[]))]
+[JsonSerializable(typeof(AvailabilityView[]))]
 [JsonSerializable(typeof(TokenView[]))]
 [JsonSerializable(typeof(NodeAttributeValue[]))]
 internal sealed partial class ApiJson : JsonSerializerContext;

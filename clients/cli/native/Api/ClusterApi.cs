@@ -220,13 +220,14 @@ internal sealed class ClusterApi : IDisposable
         HttpMethod method, string path, byte[]? content, JsonTypeInfo<T> shape, CancellationToken cancellation) =>
         AskAsync(_client.Transport.RequestAsync(method, path, content, shape, LongTimeout, cancellation));
 
-    /// <summary>Sends a request without a body. For status 400, prints the scheduler's reason and returns null.</summary>
-    internal async Task<T?> TryRequestAsync<T>(HttpMethod method, string path, JsonTypeInfo<T> shape, CancellationToken cancellation)
-        where T : class
+    /// <summary>For status 400, prints the scheduler's reason and returns null. A request with a body can take up to a minute.</summary>
+    internal async Task<T?> TryRequestAsync<T>(
+        HttpMethod method, string path, JsonTypeInfo<T> shape, CancellationToken cancellation, byte[]? content = null) where T : class
     {
         try
         {
-            return await AskAsync(_client.Transport.RequestAsync(method, path, null, shape, AnswerTimeout, cancellation));
+            TimeSpan timeout = content is null ? AnswerTimeout : LongTimeout;
+            return await AskAsync(_client.Transport.RequestAsync(method, path, content, shape, timeout, cancellation));
         }
         catch (NoAnswerException failure) when (failure.InnerException is RequestRejectedException { IsNotFound: false } rejection)
         {

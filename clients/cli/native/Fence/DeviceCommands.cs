@@ -85,7 +85,7 @@ internal static class DeviceCommands
     private static async Task<int> TestAsync(ClusterApi api, bool isJson, CancellationToken cancellation)
     {
         ILookup<string?, FindingView> found = (await api.GetDoctorAsync(cancellation)).Findings
-            .Where(finding => finding is { Check: "fencing" } or { Check: "fence-proof", Severity: "critical" })
+            .Where(finding => finding is { Check: "fencing" } or { Code: "fence-distrusted" })
             .ToLookup(finding => finding.Node?.Value);
         FindingView[] findings =
         [

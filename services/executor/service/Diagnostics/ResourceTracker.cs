@@ -40,6 +40,15 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
     /// <summary>True if the last action or probe has left the resource stopped.</summary>
     public bool IsStopped(string resource) => States().Any(status => status.Resource == resource && status.State == Stopped);
 
+    /// <summary>The time since its last good result. Null for a unit, whose end systemd reports at once.</summary>
+    public TimeSpan? SinceWorked(string resource)
+    {
+        lock (_gate)
+        {
+            return _resources.GetValueOrDefault(resource)?.WorkedAt is { } at ? time.GetElapsedTime(at) : null;
+        }
+    }
+
     /// <summary>The current output of the containers and units that run here.</summary>
     public async Task<AgentRun[]> ReadOutputAsync(Func<AgentInvocation, Task<AgentResult>> execute)
     {
@@ -101,6 +110,7 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
             {
                 entry.State = StateAfter(entry.State, run, result, isGood, isPeriodic);
                 entry.CheckedAt = IsCheck(run) ? time.GetUtcNow() : entry.CheckedAt;
+                entry.WorkedAt = isGood && run.Class != AgentClass.Systemd ? time.GetTimestamp() : entry.WorkedAt;
                 if (!isRoutine && (isPeriodic || !IsCheck(run)))
                 {
                     Report(entry, run, result, isGood);
@@ -214,6 +224,8 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
         public string State { get; set; } = "unknown";
 
         public DateTimeOffset? CheckedAt { get; set; }
+
+        public long? WorkedAt { get; set; }
 
         public AgentOutput Output { get; set; } = AgentOutput.Empty;
 

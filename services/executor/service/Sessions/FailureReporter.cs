@@ -35,6 +35,7 @@ internal sealed class FailureReporter(
             Resource = resource,
             ExitCode = exitCode,
             Detail = detail,
+            WorkedMillisecondsAgo = (long?)reports.Of(service).SinceWorked(resource)?.TotalMilliseconds,
             NeedsAnotherNode = needsAnotherNode,
         });
     }

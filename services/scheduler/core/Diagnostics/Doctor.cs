@@ -48,17 +48,17 @@ public static class Doctor
             device => FenceFindings.IsDistrusted(FenceFindings.AfterCheck(node.Node, devices), device.Name)
                 || (devices ?? []).Any(status => (status.Node, status.Device, status.IsUp) == (name, device.Name, false))));
         IEnumerable<Finding> loss = ControlPlaneLoss.Of(name, cluster) is var (effect, remedy)
-            ? [new Finding(Critical, $"If {name} fails, {effect}.", remedy)]
-            : OfLoss(configuration, node, nodes, lacksTrust || fencing.Any(found => found.Severity == Critical));
+            ? [new Finding(Warning, $"If {name} fails, {effect}.", remedy)]
+            : OfLoss(configuration, node, nodes, lacksTrust || fencing.Any(found => found.PreventsFencing));
         return
         [
-            .. Label("installation", OfInstallation(cluster, node), name),
+            .. Label("installation", OfInstallation(node), name),
             .. Label("fencing", fencing, name),
             .. Label(Examination.NodeLoss, cluster.IsQuorate ? loss : [], name),
         ];
     }
 
-    private static IEnumerable<Finding> OfInstallation(ClusterView cluster, NodeEvidence node)
+    private static IEnumerable<Finding> OfInstallation(NodeEvidence node)
     {
         NodeName name = node.Node.Name;
         if (node.Inspection is not { Incomplete: null })
@@ -80,10 +80,9 @@ public static class Doctor
         {
             HashSet<ServiceName> services = [.. same.Select(problem => problem.Service)];
             bool isCertain = same.First().IsCertain;
-            bool isEnabled = cluster.Services.Any(service => services.Contains(service.Name) && service.State != ServiceState.Disabled);
             ServiceName? only = services.Count == 1 ? services.First() : null;
             yield return same.First().IsLocalData ? new(Warning, $"{Names(services)} on {name}: {same.Key}.", Service: only) : new(
-                isCertain && isEnabled ? Critical : Warning,
+                Warning,
                 $"{Names(services)} {(isCertain ? "cannot" : "may not")} start on {name}: "
                 + $"{same.First().Resource}: {same.Key.TrimEnd('.')}.",
                 isCertain ? $"Fix that on {name}, or exclude the node with a restricted failover domain." : "Check its attributes.",
@@ -95,8 +94,8 @@ public static class Doctor
     {
         null => new(Warning, $"{node.Node.Name} has no fence device, and its self-fencing is unknown.", "Add a fence device."),
         { IsSelfFencing: false } => new(
-            Critical, $"{node.Node.Name} has no fence device and does not fence itself, so a takeover waits for an operator.",
-            "Add a fence device or a hardware watchdog."),
+            Warning, $"{node.Node.Name} has no fence device and does not fence itself, so a takeover waits for an operator.",
+            "Add a fence device or a hardware watchdog.") { PreventsFencing = true },
         { HasWatchdog: false } when isOnlyOne => new(
             Warning, $"{node.Node.Name} is the only node without a fence device, as after it was removed and joined again.",
             "Add its fence device, and check the failover domains. quorate config history has the earlier versions."),
@@ -117,7 +116,7 @@ public static class Doctor
             yield return StatusOf(device) switch
             {
                 { IsUp: true } => new(Ok, $"{subject} responds."),
-                { IsUp: false } down => new(hasMethod ? Warning : Critical, $"{subject}: {down.Reason}.", Device: device),
+                { IsUp: false } down => new(Warning, $"{subject}: {down.Reason}.", Device: device) { PreventsFencing = !hasMethod },
                 { IsUp: null } => new(Note, $"{subject} has no status action.", "Test it by fencing the drained node."),
                 null when devices is null =>
                     new(Warning, $"{subject} was not checked in time.", "Check the device and the logs of the quorum replicas."),
@@ -135,7 +134,7 @@ public static class Doctor
         {
             return node.Loss is null
                 ? [new(Warning, $"The loss of {node.Node.Name} could not be simulated.", simulate)]
-                : [new(Critical, $"{prefix} quorum is lost and all services stop.", "Bring more nodes online, or add a tie-breaker.")];
+                : [new(Warning, $"{prefix} quorum is lost and all services stop.", "Bring more nodes online, or add a tie-breaker.")];
         }
 
         HashSet<(NodeName, ServiceName)> missing =
@@ -163,12 +162,12 @@ public static class Doctor
                where reason is not null
                group service.Name by reason into same
                select new Finding(
-                   Critical, $"{prefix} {Names([.. same])} cannot run: {same.Key}.", simulate, same.Count() == 1 ? same.First() : null),
+                   Warning, $"{prefix} {Names([.. same])} cannot run: {same.Key}.", simulate, same.Count() == 1 ? same.First() : null),
         ];
         string targets = string.Join(", ", affected.Select(service => service.Node).Distinct().Order());
         return stranded.Length > 0 ? stranded
             : affected.Length == 0 ? [new(Ok, $"{prefix} quorum holds and no service moves.")]
-            : lacksFencing ? [new(Critical, $"{prefix} its services wait for fencing.", "Repair the node's fencing.")]
+            : lacksFencing ? [new(Warning, $"{prefix} its services wait for fencing.", "Repair the node's fencing.")]
             : [new Finding(Ok, $"{prefix} {Names([.. affected.Select(service => service.Name)])} would move to {targets}.")];
     }
 
@@ -194,5 +193,8 @@ public static class Doctor
             Remedy = finding.Remedy,
         });
 
-    private sealed record Finding(string Severity, string Text, string? Remedy = null, ServiceName? Service = null, string? Device = null);
+    private sealed record Finding(string Severity, string Text, string? Remedy = null, ServiceName? Service = null, string? Device = null)
+    {
+        public bool PreventsFencing { get; init; }
+    }
 }

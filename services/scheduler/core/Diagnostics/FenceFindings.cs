@@ -73,7 +73,7 @@ internal static class FenceFindings
         let found = Describe(node, HistoryOf(node, device.Name))
         select new FindingView
         {
-            Code = found.Severity == "critical" ? WarningKind : "fence-proof", Subject = device.Name,
+            Code = found.Severity == "warning" ? WarningKind : "fence-proof", Subject = device.Name,
             Severity = found.Severity, Check = "fence-proof", Node = node.Name, Remedy = found.Remedy,
             Text = $"Fence device {device.Name} of {node.Name}{found.Text}.",
         };
@@ -82,7 +82,7 @@ internal static class FenceFindings
         node.FenceDevices?.FirstOrDefault(history => history.Device == device);
 
     private static (string Severity, string Text, string? Remedy) Describe(NodeView node, FenceDeviceHistory? history) =>
-        DeviceDistrust.Of(node.Name, history) is { } distrust ? ("critical", $": {distrust.Reason}", distrust.Remedy)
+        DeviceDistrust.Of(node.Name, history) is { } distrust ? ("warning", $": {distrust.Reason}", distrust.Remedy)
         : history is { SwitchedAt: { } at, DrilledAt: { } drill }
             ? ("ok", $" last switched it off at {at:u}, and a new boot followed{(drill == at ? "" : $"; last drill: {drill:u}")}", null)
         : ("note", history?.SwitchedAt is { } fence

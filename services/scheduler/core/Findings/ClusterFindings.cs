@@ -28,34 +28,36 @@ internal static class ClusterFindings
             .. OfReplicas(cluster),
             .. ServiceFindings.Of(configuration, cluster),
             .. ServiceFindings.OfJobs(cluster),
-            .. valid,
+            .. valid.Where(finding => finding.Check != Examination.NodeLoss || !IsOff(finding.Service)),
             .. FenceFindings.Of(configuration, cluster.Nodes),
         ];
-        return [.. all.OrderBy(FindingCodes.CausalRankOf).ThenBy(RankOf)];
+        return [.. all.Select(new Impact(configuration, cluster).Judge).OrderBy(FindingCodes.CausalRankOf).ThenBy(RankOf)];
+
+        bool IsOff(ServiceName? name) => cluster.Services.Any(service => service.Name == name && service.Health == ServiceHealth.Off);
     }
 
     private static IEnumerable<FindingView> OfModes(ClusterView cluster)
     {
         if (!cluster.IsQuorate && cluster.Votes > 0 && cluster.Votes >= cluster.VotesNeeded)
         {
-            yield return New("no-quorum", Critical, "The cluster has enough votes, but no quorum has formed yet.",
+            yield return New("no-quorum", Warning, "The cluster has enough votes, but no quorum has formed yet.",
                 "Wait for a minute. If this remains, read the logs of the quorum replicas.");
         }
         else if (!cluster.IsQuorate)
         {
             string missing = string.Join(", ", cluster.Nodes.Where(node => node.State != NodeState.Online).Select(node => node.Name));
-            yield return New("no-quorum", Critical, $"The cluster has no quorum ({cluster.Votes} of {cluster.VotesNeeded} votes).",
+            yield return New("no-quorum", Warning, $"The cluster has no quorum ({cluster.Votes} of {cluster.VotesNeeded} votes).",
                 missing.Length > 0 ? $"Start or reconnect {missing}." : "Start more nodes.");
         }
 
         if (cluster.IsMaintenance)
         {
-            yield return New("maintenance", Critical, "Maintenance mode suspends failover.", "Run: quorate maintenance off");
+            yield return New("maintenance", Warning, "Maintenance mode suspends failover.", "Run: quorate maintenance off");
         }
 
         if (cluster.IsLocked)
         {
-            yield return New("locked", Critical, "The cluster is locked, so no service starts.", "Run: quorate unlock");
+            yield return New("locked", Warning, "The cluster is locked, so no service starts.", "Run: quorate unlock");
         }
     }
 
@@ -64,9 +66,10 @@ internal static class ClusterFindings
         NodeState.Online => New(
             "node-drained", Warning, $"{node.Name} is {node.DrainState ?? "drained"}.", $"Run: quorate undrain {ShellWord.Of(node.Name)}"),
         NodeState.Lost => New(
-            "node-lost", Critical,
+            "node-lost", Warning,
             $"{node.Name} is lost and not yet fenced.{(AcknowledgementRisk.Of(node.Name, cluster) is { } risk ? $" {risk}." : "")}",
             $"See quorate fence log. Only if the node is powered off, run: quorate fence ack {ShellWord.Of(node.Name)}"),
+        NodeState.Fenced => New("node-offline", Warning, $"{node.Name} was lost, and is fenced.", "If it does not return, power it on."),
         _ => New("node-offline", Warning, $"{node.Name} is offline.", "Power it on, or run there: systemctl start quorate-node"),
     }) with { Node = node.Name, Subject = node.Name.Value };
 

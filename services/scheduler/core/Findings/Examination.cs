@@ -30,15 +30,37 @@ internal sealed record Examination(DateTimeOffset InspectedAt)
     public IReadOnlyList<FindingView> Findings { get; init; } = [];
 
     /// <summary>Changes with whatever the outcome of a node's loss depends on.</summary>
-    public static string DigestOf(ClusterView cluster) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n',
-    [
-        $"{cluster.Generation} {cluster.ConfigurationDigest}",
-        .. cluster.Services.Select(service => $"{service.Epoch} {service.Health} {service.CheckResult} {service.Flags.Count}"),
-        .. (cluster.Warnings ?? []).Where(warning => warning.Code is not null).Select(warning => $"{warning.Code} {warning.Subject}"),
-    ]))));
+    public static string DigestOf(ClusterView cluster) => $"{FrameOf(cluster)} " + Hash(
+        cluster.Services.Select(service => $"{service.Epoch} {service.Health} {service.CheckResult} {service.Flags.Count}"));
+
+    /// <summary>False after a change of the nodes, the configuration or the control plane, until the losses are simulated again.</summary>
+    public bool Describes(ClusterView cluster) => Digest.StartsWith($"{FrameOf(cluster)} ", StringComparison.Ordinal);
+
+    /// <summary>Without those that a change has outdated. The quorum replicas check the devices more often than this.</summary>
+    public IEnumerable<FindingView> FindingsIn(ClusterView cluster) => Findings.Where(finding => finding switch
+    {
+        { Check: NodeLoss } => Describes(cluster),
+        { Code: "fence-device" } => IsFailing(finding.Subject, cluster),
+        _ => true,
+    });
+
+    public IReadOnlyList<FenceDeviceStatus>? DevicesIn(ClusterView cluster) =>
+        Devices?.Select(one => one.IsUp == false && !IsFailing(one.Device, cluster) ? one with { IsUp = true } : one).ToArray();
 
     /// <summary>An inspection runs agents on every node, so it is repeated soon only to see whether a problem has ended.</summary>
     public bool IsInspectionDue(string digest, DateTimeOffset now) => (now - InspectedAt).Duration()
         >= (Findings.All(finding => finding.Check == NodeLoss) ? Interval
             : digest == InspectedDigest ? IntervalWithProblems : IntervalAfterChange);
+
+    private static bool IsFailing(string? device, ClusterView cluster) =>
+        (cluster.Warnings ?? []).Any(warning => warning.Kind is "fence-device" or FenceFindings.WarningKind && warning.Subject == device);
+
+    private static string FrameOf(ClusterView cluster) => Hash(
+    [
+        $"{cluster.Generation} {cluster.ConfigurationDigest}",
+        .. (cluster.Warnings ?? []).Where(warning => warning.Code is not null).Select(warning => $"{warning.Code} {warning.Subject}"),
+    ]);
+
+    private static string Hash(IEnumerable<string> lines) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines))));
 }

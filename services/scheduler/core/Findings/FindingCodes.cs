@@ -1,3 +1,4 @@
+using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Scheduler.Core.Diagnostics;
 
@@ -25,13 +26,22 @@ internal static class FindingCodes
         _ => finding.Check == "service" ? 10 : 11,
     };
 
-    /// <summary>The severity of a warning of the status, and what to run for its details.</summary>
+    /// <summary>Whether a warning of the status is a problem or only a note, and what to run for its details.</summary>
     public static (string Severity, string? Remedy) Of(WarningView warning) => warning.Kind switch
     {
-        "database" or "unconfirmed" or "node-lost" => (Severity.Critical, null),
-        "fence-failed" => (Severity.Critical, $"See quorate fence log {ShellWord.Quote(warning.Subject ?? "")} and repair the device."),
+        "fence-failed" => (Severity.Warning, $"See quorate fence log {ShellWord.Quote(warning.Subject ?? "")} and repair the device."),
         "single-point-of-failure" or "server-note" or "node-flapping" => (Severity.Note, null),
         "health" => (Severity.Warning, "See the log of that scheduler."),
         _ => (Severity.Warning, warning.Code == "node-unhealthy" ? "Correct that on the node." : null),
     };
+
+    /// <summary>The identity of a problem. A service or a node has only one, although its code changes while it recovers.</summary>
+    public static string KeyOf(FindingView finding) => finding switch
+    {
+        { Check: "service" or "stray", Service: { } service } => $"service/{service}",
+        { Code: "node-lost" or "node-offline" or "node-drained", Node: { } node } => KeyOf(node),
+        _ => $"{finding.Code}/{finding.Subject}/{finding.Node}/{finding.Service}",
+    };
+
+    public static string KeyOf(NodeName node) => $"node/{node}";
 }

@@ -53,12 +53,12 @@ internal static class ServiceFindings
         string flags = string.Join(" and ", service.Flags);
         return service switch
         {
-            { State: ServiceState.Failed } => ("service-failed", Critical, $"has failed and does not fail over: {reason}"),
+            { State: ServiceState.Failed } => ("service-failed", Warning, $"has failed and does not fail over: {reason}"),
             { Health: ServiceHealth.Down } and ({ State: ServiceState.Started }
-                or { State: ServiceState.Disabled, CheckResult: CheckResult.Failed }) => ("service-down", Critical, $"is down: {reason}"),
+                or { State: ServiceState.Disabled, CheckResult: CheckResult.Failed }) => ("service-down", Warning, $"is down: {reason}"),
             { Health: ServiceHealth.Unknown } when cluster.Nodes.Any(node => node.Name == service.Owner
                 && (node.State != NodeState.Online || BusProblems.IsSilent(node.Problems))) =>
-                ("service-unknown", Critical, $"may be down: {reason}"),
+                ("service-unknown", Warning, $"may be down: {reason}"),
             { Flags.Count: > 0 } => service.Health switch
             {
                 ServiceHealth.Down => ("service-down", Warning, $"is {flags}: {reason}"),

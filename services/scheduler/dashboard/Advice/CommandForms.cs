@@ -60,6 +60,8 @@ internal static class CommandForms
             "config history", "config rollback", "service set", "service remove", "resource add", "resource set", "resource remove",
             "domain add", "domain set", "domain remove", "device set"),
         .. Pages(_ => "#/fencing", "device add", "device remove", "device list"),
+        .. Pages(_ => "#/alerts", "alert add", "alert list", "alert test", "alert remove"),
+        Page("availability SERVICE", OfService("availability")),
         .. Pages(_ => "#/tokens", "token add", "token list", "token expire", "token revoke"),
         .. Shell(OnServer, "backup", "restore", "rotate"),
 

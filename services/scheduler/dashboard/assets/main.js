@@ -1,6 +1,7 @@
 // Navigation, search and theme.
 
 import "./adding.js";
+import "./alerts.js";
 import "./tokens.js";
 import "./commands.js";
 import { find, on } from "./dom.js";

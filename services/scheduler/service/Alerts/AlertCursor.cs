@@ -46,15 +46,19 @@ internal sealed record AlertCursor
             return found;
         }
 
-        await connection.ExecuteAsync(new CommandDefinition(
+        await BeginAsync(connection, null, target, ct);
+        return await connection.QuerySingleAsync<AlertCursor>(query);
+    }
+
+    /// <summary>Places a new cursor after the newest event.</summary>
+    public static Task BeginAsync(DbConnection connection, DbTransaction? transaction, string target, CancellationToken ct) =>
+        connection.ExecuteAsync(new CommandDefinition(
             """
             INSERT INTO scheduler_alert (target, last_event) VALUES (@target, COALESCE(
                 (SELECT transaction_id || '-' || id FROM scheduler_event ORDER BY transaction_id DESC, id DESC LIMIT 1), @start))
             ON CONFLICT DO NOTHING
             """,
-            new { target, start = EventPosition.Start.ToString() }, cancellationToken: ct));
-        return await connection.QuerySingleAsync<AlertCursor>(query);
-    }
+            new { target, start = EventPosition.Start.ToString() }, transaction, cancellationToken: ct));
 
     /// <summary>Stores this cursor and returns its next version; null if another scheduler has written since it was read.</summary>
     public async Task<AlertCursor?> TrySaveAsync(IDatabase database, CancellationToken ct, bool isDurable = true)

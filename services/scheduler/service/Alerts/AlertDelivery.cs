@@ -1,24 +1,38 @@
 using Quorate.Contracts.Views;
+using Quorate.Model;
 
 namespace Quorate.Scheduler.Service.Alerts;
 
 /// <summary>One attempt to deliver an alert, within the target's timeout.</summary>
 internal static class AlertDelivery
 {
-    /// <returns>Null if the receiver accepted the alert.</returns>
-    public static async Task<AlertFailure?> SendAsync(AlertTarget target, AlertView alert, TimeProvider time, CancellationToken ct)
+    private const int ResponseLengthMax = 300;
+
+    public static async Task<AlertOutcome> SendAsync(AlertTarget target, AlertView alert, TimeProvider time, CancellationToken ct)
     {
         using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(target.TimeoutSeconds), time);
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
+        AlertOutcome outcome;
         try
         {
-            return target.Script.Length > 0
-                ? await AlertScript.RunAsync(target.Script, alert, limit.Token)
-                : await AlertWebhook.PostAsync(target, alert, limit.Token);
+            outcome = await (target.Options switch
+            {
+                { Script: { } script } => AlertScript.RunAsync(script, alert, limit.Token),
+                { Webhook: { } url } => AlertWebhook.PostAsync(new(url), target.Options.Secret, alert, limit.Token),
+                { Alertmanager: { } url } =>
+                    AlertWebhook.PostAsync(Alertmanager.RouteAt(url), target.Options.Secret, Alertmanager.BodyOf(alert), limit.Token),
+                _ => AlertMail.SendAsync(target, alert, limit.Token),
+            });
         }
-        catch (OperationCanceledException) when (!ct.IsCancellationRequested)
+        catch (Exception failure) when (!ct.IsCancellationRequested)
         {
-            return new($"timed out after {target.TimeoutSeconds} s");
+            // No failure of alerting may stop the scheduler.
+            outcome = new(
+                timeout.IsCancellationRequested ? $"timed out after {target.TimeoutSeconds} s" : failure.GetBaseException().Message);
         }
+
+        string response = target.Options.Secret is { Length: > 0 } secret
+            ? outcome.Response.Replace(secret, "****", StringComparison.Ordinal) : outcome.Response;
+        return outcome with { Response = PlainText.Shorten(PlainText.Line(response), ResponseLengthMax) };
     }
 }

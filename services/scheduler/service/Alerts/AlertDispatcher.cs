@@ -1,6 +1,7 @@
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Timing;
+using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Service.Events;
 using Quorate.Scheduler.Service.Store;
 
@@ -16,7 +17,7 @@ namespace Quorate.Scheduler.Service.Alerts;
 /// </remarks>
 internal sealed class AlertDispatcher(
     AlertTarget target, AlertFeed feed, EventAlerts alerts, IDatabase database, EventBell bell, TimeProvider time,
-    ILogger<AlertDispatcher> logger) : BackgroundService
+    ILogger<AlertDispatcher> logger)
 {
     private const int ClaimMarginSeconds = 5;
     private const int RetryDelaySecondsMax = 60;
@@ -28,8 +29,9 @@ internal sealed class AlertDispatcher(
     private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
 
     private (long Version, long Timestamp) _seen = (-1, 0);
+    private long _repeatedAt = time.GetTimestamp();
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    public Task RunAsync(CancellationToken stoppingToken)
     {
         PeriodicLoop loop = new($"Alert delivery to {feed.Cursor}", time, logger)
         {
@@ -61,6 +63,7 @@ internal sealed class AlertDispatcher(
         IReadOnlyList<EventView> events = await EventStore.AfterAsync(database, position, null, ct);
         if (events.Count == 0)
         {
+            await RepeatOpenAsync(cursor, ct);
             await newEvent.WaitAsync(IdleInterval, time, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return BatchDelay;
         }
@@ -90,16 +93,16 @@ internal sealed class AlertDispatcher(
                     return false;
                 }
 
-                AlertFailure? failure = age.TotalSeconds > AlertTarget.AgeSecondsMax
+                AlertOutcome outcome = age.TotalSeconds > AlertTarget.AgeSecondsMax
                     ? new("the alert is more than a day old", IsPermanent: true)
                     : await AlertDelivery.SendAsync(target, alert, time, ct);
-                if (failure is { IsPermanent: false } && age.TotalSeconds < target.RetrySeconds)
+                if (outcome is { IsAccepted: false, IsPermanent: false } && age.TotalSeconds < target.RetrySeconds)
                 {
-                    await Postpone(claimed, alert, failure.Reason).TrySaveAsync(database, ct);
+                    await Postpone(claimed, alert, outcome.Response).TrySaveAsync(database, ct);
                     return false;
                 }
 
-                cursor = (failure is null ? claimed : Drop(claimed, alert.Text, failure.Reason)) with { Failures = 0 };
+                cursor = (outcome.IsAccepted ? claimed : Drop(claimed, alert.Text, outcome.Response)) with { Failures = 0 };
             }
 
             cursor = cursor with { LastEvent = source.Id, NextAlert = 0 };
@@ -107,6 +110,28 @@ internal sealed class AlertDispatcher(
 
         // Events without an alert can be read again after a failover, so passing them needs no flush.
         return await (cursor with { WaitSeconds = 0, Failures = 0 }).TrySaveAsync(database, ct, cursor.Version != version) is not null;
+    }
+
+    /// <summary>Alertmanager forgets its alerts when it restarts. The claim keeps a repetition from overtaking an incident's end.</summary>
+    private async Task RepeatOpenAsync(AlertCursor cursor, CancellationToken ct)
+    {
+        if (target.Options.Alertmanager is null || feed.Kind != FindingEvent.Kind || time.GetElapsedTime(_repeatedAt) < IdleInterval)
+        {
+            return;
+        }
+
+        _repeatedAt = time.GetTimestamp();
+        foreach (AlertView alert in (await alerts.OfOpenIncidentsAsync(ct)).Where(target.Accepts))
+        {
+            AlertCursor claim = cursor with { WaitSeconds = target.TimeoutSeconds + ClaimMarginSeconds };
+            if (await claim.TrySaveAsync(database, ct, isDurable: false) is not { } claimed)
+            {
+                return;
+            }
+
+            await AlertDelivery.SendAsync(target, alert, time, ct);
+            cursor = await (claimed with { WaitSeconds = 0 }).TrySaveAsync(database, ct, isDurable: false) ?? claimed;
+        }
     }
 
     private AlertCursor Postpone(AlertCursor cursor, AlertView alert, string reason)

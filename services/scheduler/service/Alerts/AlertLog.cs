@@ -22,4 +22,11 @@ internal static partial class AlertLog
     [LoggerMessage(EventId = 1274, Level = LogLevel.Error,
         Message = "Alert target {Target} receives no alerts: {Reason}. Correct the setting and restart the scheduler")]
     public static partial void AlertTargetInvalid(this ILogger logger, string target, string reason);
+
+    [LoggerMessage(EventId = 1275, Level = LogLevel.Warning,
+        Message = "Cannot read the alert targets; those that are known still get alerts: {Reason}")]
+    public static partial void AlertTargetsNotRead(this ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 1276, Level = LogLevel.Debug, Message = "Cannot read the number of database outages: {Reason}")]
+    public static partial void OutagesNotCounted(this ILogger logger, string reason);
 }

@@ -18,7 +18,7 @@ internal static class AlertScript
     /// <summary>The rest of the scheduler's environment can contain passwords.</summary>
     private static readonly string[] Inherited = ["PATH", "HOME", "LANG", "TZ"];
 
-    public static async Task<AlertFailure?> RunAsync(string script, AlertView alert, CancellationToken ct)
+    public static async Task<AlertOutcome> RunAsync(string script, AlertView alert, CancellationToken ct)
     {
         JsonElement document = JsonSerializer.SerializeToElement(alert, JsonSerializerOptions.Web);
         using Process process = new() { StartInfo = new(script) { RedirectStandardInput = true } };
@@ -38,7 +38,7 @@ internal static class AlertScript
             process.Start();
             await WriteInputAsync(process, document.GetRawText(), ct);
             await process.WaitForExitAsync(ct);
-            return process.ExitCode == 0 ? null : new($"{script} exited with status {process.ExitCode}", process.ExitCode == ExitRejected);
+            return new($"{script} exited with status {process.ExitCode}", process.ExitCode == 0, process.ExitCode == ExitRejected);
         }
         catch (Win32Exception failure)
         {

@@ -1,45 +1,39 @@
+using System.Net.Mail;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Settings;
 using Quorate.Scheduler.Core.Alerts;
 
 namespace Quorate.Scheduler.Service.Alerts;
 
-/// <summary>A webhook or script: the settings under <c>Quorate:Alerts:NAME</c>.</summary>
-/// <remarks>These are not in <c>cluster.conf</c>, where an API token would suffice to run programs on a scheduler's machine.</remarks>
-internal sealed class AlertTarget
+/// <summary>A receiver of alerts, from the cluster's table or from the settings under <c>Quorate:Alerts:NAME</c>.</summary>
+/// <param name="Name">In lower case.</param>
+/// <param name="Options">Can contain secrets, and is never logged.</param>
+internal sealed record AlertTarget(string Name, AlertTargetRequest Options)
 {
     /// <summary>Older alerts are not sent, which matters when a target is configured again after a pause.</summary>
     public const int AgeSecondsMax = 86_400;
 
     private const int TimeoutSecondsMax = 300;
+    private const int OptionLengthMax = 2_000;
 
-    public string Name { get; private set; } = "";
+    public bool IsFromSettings { get; init; }
 
-    /// <summary>May contain a secret, and is never logged.</summary>
-    public string Url { get; set; } = "";
+    public int TimeoutSeconds { get; init; } = 10;
 
-    public string UrlFile { get; set; } = "";
+    public int RetrySeconds { get; init; } = 3_600;
 
-    public string TokenFile { get; set; } = "";
+    public Uri Smtp => new(Options.Smtp ?? "smtp://localhost");
 
-    public string? Token { get; private set; }
+    public string[] Recipients => $"{Options.Mail}".Split(',', StringSplitOptions.TrimEntries);
 
-    public string Script { get; set; } = "";
+    private string Severity => Options.Severity ?? "warning";
 
-    public string Kinds { get; set; } = string.Join(',', AlertRules.Kinds);
-
-    public string Severity { get; set; } = AlertRules.Severities[0];
-
-    public int TimeoutSeconds { get; set; } = 10;
-
-    public int RetrySeconds { get; set; } = 3_600;
-
-    private string[] KindList => Kinds.Split(',', StringSplitOptions.TrimEntries);
+    private string[] Kinds => Options.Kinds?.Split(',', StringSplitOptions.TrimEntries) ?? [.. AlertRules.Kinds];
 
     /// <exception cref="SettingsException">A setting is unknown or invalid.</exception>
     public static AlertTarget Read(IConfigurationSection section)
     {
-        AlertTarget target = new() { Name = section.Key.ToLowerInvariant() };
+        AlertSettings read = new();
         if (section.Value is not null)
         {
             throw new SettingsException($"{section.Path}: name the alert target, as in Quorate:Alerts:NAME:Url");
@@ -47,34 +41,87 @@ internal sealed class AlertTarget
 
         try
         {
-            section.Bind(target, binder => binder.ErrorOnUnknownConfiguration = true);
+            section.Bind(read, binder => binder.ErrorOnUnknownConfiguration = true);
         }
         catch (InvalidOperationException failure)
         {
             throw new SettingsException($"{section.Path}: {failure.Message}", failure);
         }
 
-        if (new[] { target.Url, target.UrlFile, target.Script }.Count(value => value.Length > 0) != 1)
+        if (new[] { read.Url, read.UrlFile, read.Script }.Count(value => value.Length > 0) != 1)
         {
             throw new SettingsException($"{section.Path}: set exactly one of Url, UrlFile and Script");
         }
 
-        target.Url = target.UrlFile.Length > 0 ? SecretFile.Read(target.UrlFile) : target.Url;
-        target.Token = target.TokenFile.Length > 0 ? SecretFile.Read(target.TokenFile) : null;
-        return target.Problem() is { } problem ? throw new SettingsException($"{section.Path}:{problem}") : target;
+        AlertTargetRequest options = new()
+        {
+            Webhook = read.UrlFile.Length > 0 ? SecretFile.Read(read.UrlFile) : read.Url.Length > 0 ? read.Url : null,
+            Script = read.Script.Length > 0 ? read.Script : null,
+            Secret = read.TokenFile.Length > 0 && read.Script.Length == 0 ? SecretFile.Read(read.TokenFile) : null,
+            Kinds = read.Kinds,
+            Severity = read.Severity,
+        };
+        AlertTarget target = new(section.Key.ToLowerInvariant(), options)
+        {
+            IsFromSettings = true, TimeoutSeconds = read.TimeoutSeconds, RetrySeconds = read.RetrySeconds,
+        };
+        return target.Problem() is { } problem ? throw new SettingsException($"{section.Path}: {problem}") : target;
     }
 
-    public bool Accepts(AlertView alert) =>
-        KindList.Contains(alert.Kind) && AlertRules.Severities.IndexOf(alert.Severity) >= AlertRules.Severities.IndexOf(Severity);
+    /// <summary>Whoever was told of an incident is also told when it eases or ends.</summary>
+    public bool Accepts(AlertView alert) => (Kinds.Contains(alert.Kind) || (Kinds.Contains("service") && alert.Services is not null))
+        && Math.Max(RankOf(alert.Severity), RankOf(alert.FormerSeverity)) >= RankOf(Severity);
 
-    private string? Problem() =>
-        Script.Length > 0 && !Path.IsPathRooted(Script) ? "Script must be an absolute path"
-        : Url.Length > 0 && !(Uri.TryCreate(Url, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https")
-            ? "Url must be an http or https URL"
-        : Token.AsSpan().ContainsAnyExceptInRange(' ', '~') ? "TokenFile must contain printable ASCII characters only"
-        : !KindList.All(AlertRules.Kinds.Contains) ? $"Kinds must be a list of {string.Join(", ", AlertRules.Kinds)}"
-        : !AlertRules.Severities.Contains(Severity) ? $"Severity must be one of {string.Join(", ", AlertRules.Severities)}"
-        : TimeoutSeconds is < 1 or > TimeoutSecondsMax ? $"TimeoutSeconds must be 1 to {TimeoutSecondsMax}"
-        : RetrySeconds is < 0 or > AgeSecondsMax ? $"RetrySeconds must be 0 to {AgeSecondsMax}"
+    public AlertTargetView View()
+    {
+        (string type, string destination) = Options switch
+        {
+            { Mail: { } recipients } => ("mail", $"{recipients} via {Smtp.Authority}"),
+            { Webhook: { } url } => ("webhook", HostOf(url)),
+            { Alertmanager: { } url } => ("alertmanager", HostOf(url)),
+            _ => ("script", $"{Options.Script}"),
+        };
+        return new()
+        {
+            Name = Name, Type = type, Destination = destination, Severity = Severity, Kinds = string.Join(',', Kinds),
+            Source = IsFromSettings ? "settings" : "cluster",
+        };
+
+        static string HostOf(string url) => new Uri(url).GetComponents(UriComponents.SchemeAndServer, UriFormat.UriEscaped);
+    }
+
+    /// <summary>Why it is invalid; null if it is valid. The text quotes no option.</summary>
+    public string? Problem() => Options switch
+    {
+        _ when new[] { Options.Mail, Options.Webhook, Options.Alertmanager, Options.Script }.Count(value => value is not null) != 1 =>
+            "give exactly one of mail, webhook, alertmanager and script",
+        _ when new[] { Options.Mail, Options.Webhook, Options.Alertmanager, Options.Script, Options.Smtp, Options.From, Options.Secret }
+            .Any(value => value is not null && (value.Length > OptionLengthMax || value.Any(char.IsControl))) =>
+            $"an option has at most {OptionLengthMax} characters, and no control character",
+        { Mail: not null } when MailProblem() is { } problem => problem,
+        { Mail: null } and ({ Smtp: not null } or { From: not null }) => "smtp and from apply only to mail",
+        { Script: { } script } when !Path.IsPathRooted(script) => "the script must be an absolute path",
+        { Script: not null, Secret: not null } => "a script takes no secret",
+        _ when (Options.Webhook ?? Options.Alertmanager) is { } url && !IsUrl(url, "http", "https") => "the URL must be http or https",
+        { Mail: null } when Options.Secret.AsSpan().ContainsAnyExceptInRange(' ', '~') => "the token must be printable ASCII",
+        _ when !Kinds.All(AlertRules.Kinds.Contains) => $"the kinds must be a list of {string.Join(", ", AlertRules.Kinds)}",
+        _ when RankOf(Severity) < 0 => $"the severity must be one of {string.Join(", ", AlertRules.Severities)}",
+        _ when TimeoutSeconds is < 1 or > TimeoutSecondsMax => $"TimeoutSeconds must be 1 to {TimeoutSecondsMax}",
+        _ when RetrySeconds is < 0 or > AgeSecondsMax => $"RetrySeconds must be 0 to {AgeSecondsMax}",
+        _ => null,
+    };
+
+    private static int RankOf(string? severity) => AlertRules.Severities.IndexOf(severity ?? "");
+
+    private static bool IsUrl(string text, params string[] schemes) =>
+        Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && schemes.Contains(url.Scheme) && url.Host.Length > 0;
+
+    private static bool IsAddress(string text) => MailAddress.TryCreate(text, out MailAddress? parsed) && parsed.Address == text;
+
+    private string? MailProblem() =>
+        !Recipients.Append(Options.From ?? "a@b").All(IsAddress) ? "a mail address must have the form USER@DOMAIN"
+        : Options.Smtp is { } url && !IsUrl(url, "smtp", "smtps") ? "the mail server must be smtp://[USER@]HOST[:PORT], or smtps://..."
+        : Smtp.UserInfo.Contains(':') ? "give the password as the secret, and not in the URL"
+        : (Smtp.UserInfo.Length > 0) != (Options.Secret is not null) ? "a user in the mail server's URL and a password need each other"
         : null;
 }

@@ -6,33 +6,26 @@ using Quorate.Scheduler.Service.Api;
 namespace Quorate.Scheduler.Service.Alerts;
 
 /// <summary>Warns in status while a target's deliveries fail, and for an hour after it lost an alert.</summary>
-internal sealed class AlertWarnings(string target, TimeProvider time) : IWarningSource
+internal sealed class AlertWarnings(AlertTargets targets, TimeProvider time) : IWarningSource
 {
     private static readonly TimeSpan DropShownFor = TimeSpan.FromHours(1);
 
-    public async Task<IEnumerable<WarningView>> ReadAsync(UnitOfWork work, ClusterView cluster, CancellationToken ct)
+    public Task<IEnumerable<WarningView>> ReadAsync(UnitOfWork work, ClusterView cluster, CancellationToken ct) => ReadAsync(work, ct);
+
+    public async Task<IEnumerable<WarningView>> ReadAsync(UnitOfWork work, CancellationToken ct)
     {
-        foreach (AlertFeed feed in AlertFeed.Of(target))
-        {
-            if (await TextAsync(work, feed, ct) is { } text)
+        string[] names = [.. targets.Current.Select(target => target.Name)];
+        IEnumerable<AlertCursor> troubled = names is [] ? [] : await work.Connection.QueryAsync<AlertCursor>(new CommandDefinition(
+            "SELECT target, failures, error FROM scheduler_alert WHERE failures > 0 OR dropped_at > @since ORDER BY failures DESC, target",
+            new { since = (time.GetUtcNow() - DropShownFor).ToUnixTimeMilliseconds() }, work.Transaction, cancellationToken: ct));
+        return troubled.Select(cursor => cursor with { Target = cursor.Target.Split(':')[0] })
+            .IntersectBy(names, cursor => cursor.Target).Select(cursor => new WarningView
             {
-                return [new WarningView { Kind = "alert-delivery", Subject = target, Text = text }];
-            }
-        }
-
-        return [];
-    }
-
-    private async Task<string?> TextAsync(UnitOfWork work, AlertFeed feed, CancellationToken ct)
-    {
-        AlertCursor? cursor = await work.Connection.QuerySingleOrDefaultAsync<AlertCursor>(
-            new CommandDefinition(AlertCursor.Query, new { target = feed.Cursor }, work.Transaction, cancellationToken: ct));
-        return cursor switch
-        {
-            { Failures: > 0 } => $"Alert target {target} is failing: {cursor.Error}. Alerts are queued; check the receiver.",
-            { DroppedAt: { } at } when time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(at) < DropShownFor =>
-                $"Alerts for target {target} were dropped in the last hour: {cursor.Error}. See `quorate events`.",
-            _ => null,
-        };
+                Kind = "alert-delivery",
+                Subject = cursor.Target,
+                Text = cursor.Failures > 0
+                    ? $"Alert target {cursor.Target} is failing: {cursor.Error}. Alerts are queued; check the receiver."
+                    : $"Alerts for target {cursor.Target} were dropped in the last hour: {cursor.Error}. See `quorate events`.",
+            });
     }
 }

@@ -9,6 +9,8 @@ using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Core.Redundancy;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Events;
+using Quorate.Scheduler.Service.Findings;
+using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Alerts;
 
@@ -36,6 +38,18 @@ internal sealed class EventAlerts(IDatabase database, ConfigurationHolder config
             logger.AlertEventUnreadable(source.Id, unreadable.Message);
             return [];
         }
+    }
+
+    /// <summary>The last alert of each incident that has not ended.</summary>
+    public async Task<IEnumerable<AlertView>> OfOpenIncidentsAsync(CancellationToken ct)
+    {
+        await using DbConnection connection = await database.OpenAsync(ct);
+        return (SchedulerJson.TryParse<Incident[]>(await FindingStore.ReadAsync(connection, FindingStore.Incidents, ct)) ?? [])
+            .SelectMany(incident => new AlertRules(configuration.Current.ClusterName, new()
+            {
+                Id = incident.Id, At = incident.BeganAt, Kind = FindingEvent.Kind, Service = incident.Cause.Service,
+                Node = incident.Cause.Node, Text = incident.Text,
+            }).Of(FindingEvent.Of(incident)));
     }
 
     private static T Details<T>(EventView source) where T : class =>

@@ -31,7 +31,7 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
             + "For a fence, true proceeds even if the database or the quorum depends on the node. "
             + "For a drain, true proceeds even if a service would stop, or the cluster needs the machine now.",
         ["last"] = "The number of most recent entries to return. Values above 1000 are reduced to 1000.",
-        ["name"] = "The service, node or token. A service name without ':' means service:NAME; slashes are percent-encoded.",
+        ["name"] = "The service, node, token or alert target. A service name without ':' means service:NAME; slashes are percent-encoded.",
         ["node"] = "Only the services, commands or fencing attempts of this node.",
         ["nodes"] = "Only these nodes, in this order, separated by commas.",
         ["number"] = "Only messages with this number.",
@@ -40,7 +40,7 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["result"] = "Only commands with this result, such as success or noNode. May be repeated or comma-separated.",
         ["resource"] = "The resource that restart-resource restarts, such as apache:www.",
         ["role"] = "operator or observer.",
-        ["seconds"] = "The time from now until the ban or the token ends.",
+        ["seconds"] = "The time from now until the ban or the token ends, or the length of the period up to now.",
         ["service"] = "Only entries for this service. A name without ':' means service:NAME.",
         ["state"] = "Only entries in this state. May be repeated or comma-separated.",
         ["until"] = "reboot forgets the value when the node restarts or is fenced. If omitted, the value is permanent.",

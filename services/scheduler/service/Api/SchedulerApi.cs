@@ -47,6 +47,8 @@ internal static class SchedulerApi
         TokensApi.Map(api);
         NodesApi.Map(api);
         RollApi.Map(api);
+        Alerts.AlertsApi.Map(api);
+        Availability.AvailabilityQuery.Map(api);
         AttributesApi.Map(api);
         ConfigurationApi.Map(api);
         MessagesApi.Map(api);

@@ -47,7 +47,8 @@ internal sealed class DoctorQuery(
         stored = SchedulerJson.TryParse<Examination>((await store.ReadAllAsync(ct)).GetValueOrDefault(FindingStore.Examined)) ?? stored;
         NodeEvidence[] evidence = [.. losses.Select(one => one with { Inspection = stored.Nodes.GetValueOrDefault(one.Node.Name.Value) })];
         IEnumerable<FindingView> findings = stored.Findings.Where(finding => finding.Check != Examination.NodeLoss).Concat(
-            Doctor.OfEvidence(configuration.Current, cluster, evidence, stored.Devices).Where(one => one.Check == Examination.NodeLoss));
+            Doctor.OfEvidence(configuration.Current, cluster, evidence, stored.DevicesIn(cluster))
+                .Where(one => one.Check == Examination.NodeLoss));
         await store.WriteAsync(
             FindingStore.Examined,
             stored with { Digest = Examination.DigestOf(cluster), Findings = [.. findings.Where(Severity.IsProblem)] }, ct);

@@ -23,13 +23,14 @@ internal sealed class ExaminationSchedule(DoctorQuery doctor, TimeProvider time)
     {
         (string digest, Task previous) = (Examination.DigestOf(cluster), _running);
         (_restlessRounds, _digest) = (digest == _digest ? 0 : (_restlessRounds + 1) % RestlessRoundsMax, digest);
-        if (!previous.IsCompleted || _restlessRounds > 0 || cluster.Freshness != Freshness.Fresh)
+        bool isRestless = _restlessRounds > 0;
+        if (!previous.IsCompleted || (isRestless && stored?.Describes(cluster) != false) || cluster.Freshness != Freshness.Fresh)
         {
             return Task.CompletedTask;
         }
 
         stored ??= new(time.GetUtcNow());
-        _running = stored.IsInspectionDue(digest, time.GetUtcNow()) ? doctor.RunAsync(ct)
+        _running = !isRestless && stored.IsInspectionDue(digest, time.GetUtcNow()) ? doctor.RunAsync(ct)
             : stored.Digest != digest ? SimulateAsync(stored, ct) : Task.CompletedTask;
         return previous;
     }

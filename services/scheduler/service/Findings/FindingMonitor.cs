@@ -13,14 +13,14 @@ using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Findings;
 
-/// <summary>Stores the findings for SQL and metrics, and records those that begin or end.</summary>
+/// <summary>Stores the findings for SQL and metrics, and records the incidents that begin or end.</summary>
 /// <remarks>Only the first working scheduler by name does so, because two with different views would undo each other's alerts.</remarks>
 internal sealed class FindingMonitor(
     StatusQuery status, FindingStore store, ExaminationSchedule examinations, ConfirmationStore confirmations, QuorumReports reports,
     IDatabase database, QuorateOptions options, TimeProvider time, ILogger<FindingMonitor> logger) : BackgroundService, IGaugeSource
 {
     private volatile FindingView[] _problems = [];
-    private FindingChanges _changes = FindingChanges.None;
+    private IncidentChanges _changes = IncidentChanges.None;
 
     public ImmutableArray<MetricDefinition> Gauges => [MetricCatalogue.Finding];
 
@@ -56,7 +56,7 @@ internal sealed class FindingMonitor(
             }
 
             _problems = SchedulerJson.TryParse<FindingView[]>(await FindingStore.ReadAsync(connection, FindingStore.Current, ct)) ?? [];
-            _changes = FindingChanges.None;
+            _changes = IncidentChanges.None;
             return true;
         }
         catch (Exception failure) when (failure is DbException or TimeoutException)
@@ -75,9 +75,22 @@ internal sealed class FindingMonitor(
             await store.WriteAsync(FindingStore.Current, _problems, ct);
         }
 
-        string alerted = stored.GetValueOrDefault(FindingStore.Alerted, "[]");
-        _changes = _changes.After(cluster, SchedulerJson.TryParse<FindingView[]>(alerted) ?? []);
-        await (_changes.Events.IsEmpty ? Task.CompletedTask : store.RecordAsync(_changes, alerted, ct));
-        await examinations.StepAsync(cluster, SchedulerJson.TryParse<Examination>(stored.GetValueOrDefault(FindingStore.Examined)), ct);
+        DateTimeOffset now = time.GetUtcNow();
+        var planned = SchedulerJson.TryParse<Dictionary<string, DateTimeOffset>>(stored.GetValueOrDefault(FindingStore.Planned)) ?? [];
+        if (cluster.Freshness == Freshness.Fresh && PlannedWork.Since(cluster, planned, now) is var since
+            && !since.Keys.ToHashSet().SetEquals(planned.Keys))
+        {
+            await store.WriteAsync(FindingStore.Planned, since, ct);
+        }
+
+        Examination? examination = SchedulerJson.TryParse<Examination>(stored.GetValueOrDefault(FindingStore.Examined));
+        Incident[] open = SchedulerJson.TryParse<Incident[]>(stored.GetValueOrDefault(FindingStore.Incidents)) ??
+        [
+            .. (SchedulerJson.TryParse<FindingView[]>(stored.GetValueOrDefault(FindingStore.Alerted)) ?? [])
+                .Select((finding, index) => Incident.Of(finding, $"earlier-{index + 1}", now)),
+        ];
+        _changes = _changes.After(cluster, open, now, examination?.Describes(cluster) == true);
+        await store.RecordAsync(_changes, stored.GetValueOrDefault(FindingStore.Incidents, ""), ct);
+        await examinations.StepAsync(cluster, examination, ct);
     }
 }

@@ -9,12 +9,21 @@ using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Findings;
 
-/// <summary>Three documents: the latest examination, the current findings for the SQL view, and those that have been alerted.</summary>
+/// <summary>The documents about findings.</summary>
 internal sealed class FindingStore(IDatabase database, UnitOfWorkFactory units, TimeProvider time)
 {
     public const string Examined = "examined";
+    public const string Planned = "planned";
+    public const string Incidents = "incidents";
+
+    /// <summary>For the SQL view.</summary>
     public const string Current = "current";
+
+    /// <summary>The findings that release 0.5.0 has alerted.</summary>
     public const string Alerted = "alerted";
+
+    /// <summary>The number of outages of the database that have ended.</summary>
+    public const string DatabaseOutages = "database-outages";
 
     private const string Upsert = """
         INSERT INTO scheduler_finding (part, document) VALUES (@part, @document)
@@ -41,20 +50,31 @@ internal sealed class FindingStore(IDatabase database, UnitOfWorkFactory units, 
             cancellationToken: ct));
     }
 
-    /// <summary>Stores the events, unless another scheduler has changed the alerted findings since they were read.</summary>
-    public Task RecordAsync(FindingChanges changes, string read, CancellationToken ct) => units.Create().RunAsync(
-        async (work, token) =>
-        {
-            int rows = await work.Connection.ExecuteAsync(new CommandDefinition(
-                $"{Upsert} WHERE scheduler_finding.document = @read",
-                new { part = Alerted, document = JsonSerializer.Serialize(changes.Alerted, SchedulerJson.Options), read },
-                work.Transaction, cancellationToken: token));
-            foreach (FindingEvent change in rows == 1 ? changes.Events : [])
+    /// <summary>Stores the events, unless another scheduler has changed the incidents since they were read.</summary>
+    public Task RecordAsync(IncidentChanges changes, string read, CancellationToken ct)
+    {
+        string document = JsonSerializer.Serialize(changes.Open, SchedulerJson.Options);
+        return document == read && changes.Events.IsEmpty ? Task.CompletedTask : units.Create().RunAsync(
+            async (work, token) =>
             {
-                await EventStore.AppendAsync(
-                    work, time.GetUtcNow(), FindingEvent.Kind, change.Finding.Service, change.Finding.Node, change.Describe(), change,
-                    token);
-            }
-        },
-        ct);
+                int rows = await work.Connection.ExecuteAsync(new CommandDefinition(
+                    $"{Upsert} WHERE scheduler_finding.document = @read", new { part = Incidents, document, read }, work.Transaction,
+                    cancellationToken: token));
+                foreach ((FindingEvent change, string text) in rows == 1 ? changes.Events : [])
+                {
+                    await EventStore.AppendAsync(
+                        work, time.GetUtcNow(), FindingEvent.Kind, change.Finding.Service, change.Finding.Node, text, change, token);
+                }
+            },
+            ct);
+    }
+
+    /// <summary>Counts an outage once, however many schedulers have seen it.</summary>
+    public async Task CountDatabaseOutageAsync(long number, CancellationToken ct)
+    {
+        await using DbConnection connection = await database.OpenAsync(ct);
+        await connection.ExecuteAsync(new CommandDefinition(
+            $"{Upsert} WHERE CAST(scheduler_finding.document AS BIGINT) < @number",
+            new { part = DatabaseOutages, document = $"{number}", number }, cancellationToken: ct));
+    }
 }

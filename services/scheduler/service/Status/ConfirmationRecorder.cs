@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Timing;
+using Quorate.Scheduler.Service.Availability;
 using Quorate.Scheduler.Service.Health;
 
 namespace Quorate.Scheduler.Service.Status;
@@ -20,6 +21,7 @@ internal sealed class ConfirmationRecorder(
     private volatile Confirmation? _stored;
     private TimeSpan _cleanAt;
     private bool _wasStale;
+    private bool _hasCorrectedMarks;
 
     /// <summary>Time since the newest confirmation that this scheduler stored; null before the first.</summary>
     public TimeSpan? Age => reports.Now - _stored?.At;
@@ -55,6 +57,7 @@ internal sealed class ConfirmationRecorder(
         try
         {
             await using DbConnection connection = await database.OpenAsync(ct);
+            await (Freshness == Freshness.Fresh ? Task.CompletedTask : store.NoteGapAsync(connection, ct));
             if (!await store.WriteAsync(connection, confirmation, reports.Now, ct))
             {
                 return;
@@ -68,6 +71,11 @@ internal sealed class ConfirmationRecorder(
             await lastKnown.RefreshAsync(connection, ct);
             await StoredVerdicts.WithdrawAsync(database, connection, lastKnown.View, ct);
             await StoredVerdicts.CatchUpAsync(database, connection, ct);
+            if (!_hasCorrectedMarks)
+            {
+                await AvailabilityStore.CorrectAsync(connection, time.GetUtcNow(), ct);
+                _hasCorrectedMarks = true;
+            }
             _outage.Succeeded();
         }
         catch (Exception failure) when (failure is not InvariantViolation && !ct.IsCancellationRequested)

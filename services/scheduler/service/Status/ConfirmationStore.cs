@@ -39,6 +39,16 @@ internal sealed class ConfirmationStore(IDatabase database, QuorateOptions optio
             },
             cancellationToken: ct)) == 1;
 
+    /// <summary>Records the time since the last confirmation of any scheduler, if all have expired.</summary>
+    public Task NoteGapAsync(DbConnection connection, CancellationToken ct) => connection.ExecuteAsync(new CommandDefinition(
+        $"""
+        INSERT INTO scheduler_gap (started_at, ended_at)
+        SELECT last.at, {Clock} FROM (SELECT MAX(confirmed_at) AS at, MAX(expires_at) AS expiry FROM scheduler_confirmation) AS last
+        WHERE last.expiry < {Clock}
+        ON CONFLICT (started_at) DO UPDATE SET ended_at = excluded.ended_at
+        """,
+        new { now = time.GetUtcNow().ToUnixTimeMilliseconds() }, cancellationToken: ct));
+
     public async Task<(Freshness Freshness, DateTimeOffset? At)> ReadAsync(
         DbConnection connection, DbTransaction? transaction, CancellationToken ct)
     {

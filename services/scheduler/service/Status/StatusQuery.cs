@@ -75,8 +75,13 @@ internal sealed class StatusQuery(
             // The servers of a pair report what they lack.
             .. plane.IsPair == true ? [] : ControlPlaneWarnings.SinglePoints(plane, stored.Standbys?.Count, areReplicasKnown),
         ];
-        ClusterView cluster = stored.Cluster with { ControlPlane = plane, Warnings = warnings.Count > 0 ? warnings : null };
-        FindingView[] findings = ClusterFindings.Of(configuration.Current, cluster, stored.Examination?.Findings ?? []);
+        ClusterView cluster = stored.Cluster with
+        {
+            ControlPlane = plane,
+            Warnings = warnings.Count > 0 ? warnings : null,
+            OverdueWork = PlannedWork.Overdue(stored.PlannedSince ?? [], time.GetUtcNow()),
+        };
+        FindingView[] findings = ClusterFindings.Of(configuration.Current, cluster, stored.Examination?.FindingsIn(cluster) ?? []);
         return cluster with { Findings = Array.FindAll(findings, finding => finding.Severity != Severity.Ok) };
     }
 
@@ -111,6 +116,8 @@ internal sealed class StatusQuery(
         return new Stored(cluster, await confirmations.ReadSchedulersAsync(connection, ct), standbys, Failure: null)
         {
             Examination = SchedulerJson.TryParse<Examination>(await FindingStore.ReadAsync(connection, FindingStore.Examined, ct)),
+            PlannedSince = SchedulerJson.TryParse<Dictionary<string, DateTimeOffset>>(
+                await FindingStore.ReadAsync(connection, FindingStore.Planned, ct)),
             Reports = await ReportStore.ReadAsync(connection, ct),
         };
     }
@@ -120,6 +127,8 @@ internal sealed class StatusQuery(
         string? Failure)
     {
         public Examination? Examination { get; init; }
+
+        public Dictionary<string, DateTimeOffset>? PlannedSince { get; init; }
 
         public SchedulerReport[] Reports { get; init; } = [];
     }

@@ -10,6 +10,7 @@ using Quorate.Hosting.Telemetry.Metrics;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Api;
+using Quorate.Scheduler.Service.Availability;
 using Quorate.Scheduler.Service.Events;
 using Quorate.Scheduler.Service.Sagas;
 
@@ -38,6 +39,7 @@ internal sealed class DecisionWriter(
             ServiceStore.Update(batch, some.Where(saga => saga.IsChanged).Select(saga => saga.Current));
             PlacementStore.Keep(batch, some);
             batch.Insert("scheduler_history", "service, at#, from_state, to_state, owner, epoch#, reason, cause", entries.Select(Values));
+            AvailabilityStore.Append(batch, some);
             EventStore.Append(batch, [.. entries.Where(entry => entry.IsEvent).Select(entry => entry.Transition)]);
             uow.Outbox.AddTo(batch, await OperationsAsync(uow, some, ct));
             batch = some.Length == RowsPerStatementMax ? await FlushAsync(uow, batch, ct) : batch;

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Dapper;
 using Quorate.Hosting.Database;
+using Quorate.Scheduler.Service.Availability;
 using Quorate.Scheduler.Service.Events;
 
 namespace Quorate.Scheduler.Service.Store;
@@ -29,6 +30,10 @@ internal sealed class HistoryCleaning(IDatabase database, TimeProvider time, ILo
             """,
             new { before = (now - AnswerRetention).ToUnixTimeMilliseconds(), BatchMax }, cancellationToken: ct));
         removed += await TrimGroupsAsync<string>(connection, "scheduler_history", "service", TransitionsMax, ct);
+        removed += await TrimGroupsAsync<string>(connection, "scheduler_availability", "service", AvailabilityStore.MarksMax, ct);
+        removed += await connection.ExecuteAsync(new CommandDefinition(
+            "DELETE FROM scheduler_gap WHERE started_at <= (SELECT started_at FROM scheduler_gap ORDER BY 1 DESC LIMIT 1 OFFSET @MarksMax)",
+            new { AvailabilityStore.MarksMax }, cancellationToken: ct));
         removed += await TrimGroupsAsync<long>(connection, "scheduler_message", "number", MessageStore.OccurrencesMax, ct);
         return removed + await connection.ExecuteAsync(new CommandDefinition(
             """

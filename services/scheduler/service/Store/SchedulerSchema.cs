@@ -188,5 +188,12 @@ internal static class SchedulerSchema
         "CREATE TABLE scheduler_drain (node TEXT PRIMARY KEY, document TEXT NOT NULL)",
         "CREATE TABLE scheduler_roll (id INTEGER PRIMARY KEY, state TEXT, version BIGINT NOT NULL, document TEXT)",
         "INSERT INTO scheduler_roll (id, version) VALUES (1, 0)",
+        "CREATE TABLE scheduler_alert_target (name TEXT PRIMARY KEY, document TEXT NOT NULL)",
+        """
+        CREATE TABLE scheduler_availability (
+            id {identity}, service TEXT NOT NULL, at BIGINT NOT NULL, kind TEXT NOT NULL, cause TEXT NOT NULL)
+        """,
+        "CREATE INDEX scheduler_availability_of_service ON scheduler_availability (service, id)",
+        "CREATE TABLE scheduler_gap (started_at BIGINT PRIMARY KEY, ended_at BIGINT NOT NULL)",
     ];
 }

@@ -31,7 +31,8 @@ internal static class SqlViews
     public const string GrantReader = $"""
         GRANT USAGE ON SCHEMA quorate TO {Reader};
         GRANT SELECT ON quorate.cluster, quorate.nodes, quorate.services, quorate.transitions, quorate.operations TO {Reader};
-        GRANT SELECT ON quorate.events, quorate.configurations, quorate.attributes, quorate.findings, quorate.roll TO {Reader}
+        GRANT SELECT ON quorate.events, quorate.configurations, quorate.attributes, quorate.findings, quorate.roll TO {Reader};
+        GRANT SELECT ON quorate.outages TO {Reader}
         """;
 
     /// <summary>The configuration in force.</summary>
@@ -191,6 +192,21 @@ internal static class SqlViews
                (entry.node ->> 'exitCode')::integer AS exit_code
         FROM (SELECT state, replace(document, '\u0000', '\ufffd')::jsonb AS roll FROM scheduler_roll) AS stored,
             jsonb_array_elements(roll -> 'nodes') WITH ORDINALITY AS entry (node, position)
+        """,
+        $"""
+        CREATE OR REPLACE VIEW quorate.outages AS
+        SELECT service, kind, kind = 'planned' AS is_planned,
+               TIMESTAMPTZ 'epoch' + started_at * INTERVAL '1 millisecond' AS started_at,
+               TIMESTAMPTZ 'epoch' + ended_at * INTERVAL '1 millisecond' AS ended_at, cause
+        FROM (
+            SELECT service, kind, at AS started_at, LEAD(at) OVER (PARTITION BY service ORDER BY id) AS ended_at, cause
+            FROM (
+                SELECT id, service, kind, cause, MAX(at) OVER earlier AS at, LAG(kind) OVER earlier AS former FROM scheduler_availability
+                WINDOW earlier AS (PARTITION BY service ORDER BY id)) AS marks
+            WHERE former IS DISTINCT FROM kind
+            UNION ALL
+            SELECT NULL, 'unknown', started_at, ended_at, '{Core.Availability.AvailabilityReport.GapCause}' FROM scheduler_gap) AS periods
+        WHERE kind NOT IN ('works', 'new')
         """,
     ];
 

@@ -8,6 +8,9 @@ public sealed record RollCommandStatus
 
     public int? ExitCode { get; init; }
 
+    /// <summary>True if the command has exited, and the machine will shut down at a set time.</summary>
+    public bool? IsShutdownScheduled { get; init; }
+
     /// <summary>The end of its standard output and error.</summary>
     public string? Output { get; init; }
 }

@@ -18,6 +18,6 @@ public sealed record NodeReadiness
     /// <summary>The services that ran on the node when it was last drained.</summary>
     public required IReadOnlyList<ServiceName> Moved { get; init; }
 
-    /// <summary>False while the node is drained and has not restarted since.</summary>
+    /// <summary>False while the node is drained and has not rebooted since.</summary>
     public required bool HasRestarted { get; init; }
 }

@@ -120,6 +120,39 @@ public sealed class When_daily_work_is_done_in_the_dashboard(DashboardLab fixtur
     }
 
     [Fact]
+    public async Task An_alert_target_is_added_tested_and_removed()
+    {
+        await using Tab tab = await fixture.SignInAsync();
+        await tab.FollowAsync("Configuration");
+        await tab.FollowAsync("Alerts");
+        await tab.Page.Locator("#alert-name").FillAsync("ops");
+        await tab.Page.Locator("#alert-type").SelectOptionAsync("script");
+        await tab.Page.Locator("#alert-destination").FillAsync("/bin/true");
+        await tab.PressAsync("Add target");
+
+        await tab.PressAsync("Test", "#alerts");
+        await tab.ExpectAsync("body", "/bin/true exited with status 0");
+        await tab.CheckLayoutAsync("alerts");
+        await tab.PressAndAcceptAsync("Remove", "#alerts");
+        await tab.ExpectCountAsync("#alerts tbody tr", 0);
+    }
+
+    [Fact]
+    public async Task A_paused_roll_is_shown_and_cancelled()
+    {
+        await using Tab tab = await fixture.SignInAsync();
+        ProcessRun roll = await Lab.QuorateAsync("roll", "--run", "echo '<b>'", "--force");
+        Assert.Equal(1, roll.ExitCode);
+        await tab.FollowAsync("Roll");
+
+        await tab.ExpectAsync("#roll", "systemd does not run the node");
+        await tab.ExpectAsync("#roll pre", "echo '<b>'");
+        await tab.CheckLayoutAsync("roll");
+        await tab.CommandAsync("Cancel roll", "Ends the roll");
+        await tab.ExpectAsync("main header", "cancelled");
+    }
+
+    [Fact]
     public async Task A_token_works_until_any_scheduler_ends_it()
     {
         await using Tab tab = await fixture.SignInAsync();

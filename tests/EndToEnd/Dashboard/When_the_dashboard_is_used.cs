@@ -30,6 +30,7 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
         }
 
         await tab.ExpectAsync("#resources", "shop-db");
+        await tab.ExpectAsync("#availability", "%");
         await tab.CheckLayoutAsync("service");
         await tab.Page.GoBackAsync();
         await Assertions.Expect(tab.Page.GetByLabel("Search services")).ToHaveValueAsync("sh");

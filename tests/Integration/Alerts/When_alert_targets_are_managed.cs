@@ -82,7 +82,7 @@ public sealed class When_alert_targets_are_managed
     {
         await using MailReceiver mail = new();
         const string Text = "grün\r\nBcc: evil@example.com\n.\n<b>bold</b>";
-        AlertTarget target = new("ops", new() { Mail = "a@example.com, b@example.com", Smtp = mail.Url });
+        AlertTarget target = new("ops", new() { Mail = "nobody@example.com, b@example.com", Smtp = mail.Url });
 
         await AlertDelivery.SendAsync(target, Sample with { Cluster = "c\r\nX-Evil: 1", Text = Text }, TimeProvider.System, default);
 

@@ -85,8 +85,13 @@ public sealed class When_a_drain_is_requested(RealEngines servers) : IClassFixtu
         await day.UntilAsync("the command has ended", () => Task.FromResult(undrain.IsCompleted));
 
         Assert.Equal(3, early.Code);
-        Assert.Contains("has not restarted", early.Error, StringComparison.Ordinal);
+        Assert.Contains("has not rebooted", early.Error, StringComparison.Ordinal);
         Assert.Equal((0, "n1"), ((await undrain).Code, (await day.Cluster.GetAsync("web")).Owner?.Value));
+
+        await day.Cluster.PostAsync("web", "relocate", "n3", wait: 20);
+        undrain = QuorateAsync(day, "undrain", "n1", "--return", "--wait", "3600");
+        await day.UntilAsync("the second one has ended", () => Task.FromResult(undrain.IsCompleted));
+        Assert.Equal("n3", (await day.Cluster.GetAsync("web")).Owner?.Value);
     }
 
     private static Task<CommandEnd> QuorateAsync(PatchDay day, params string[] words) =>

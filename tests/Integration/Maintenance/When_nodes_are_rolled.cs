@@ -1,6 +1,8 @@
 using System.Net;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Tests.Integration.Cli;
 using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Scheduler;
 
@@ -73,6 +75,55 @@ public sealed class When_nodes_are_rolled(RealEngines servers) : IClassFixture<R
     }
 
     [Fact]
+    public async Task A_service_that_the_command_breaks_keeps_its_last_working_node()
+    {
+        await using PatchDay day = await PatchDay.StartAsync();
+        day.Executor("n1").Answer = day.Executor("n3").Answer = FailStart;
+
+        await day.PostAsync("roll", new { command = "true", nodes = (string[])["n1", "n3", "n2"] });
+        Assert.Matches("^service:web cannot start on n1 after its turn.*does not want", (await day.UntilRollIsAsync("paused")).Reason);
+        await day.PostAsync("roll/resume");
+
+        Assert.Matches("n2 is the last", (await day.UntilRollIsAsync("paused")).Reason);
+        Assert.DoesNotContain("drain n2", day.Acts);
+    }
+
+    [Fact]
+    public async Task A_node_takes_back_a_service_that_starts_on_no_other()
+    {
+        await using PatchDay day = await PatchDay.StartAsync();
+        day.Executor("n2").Answer = day.Executor("n3").Answer = FailStart;
+
+        await day.PostAsync("roll", new { command = "true", nodes = (string[])["n1"] });
+
+        Assert.Matches("n1 was undrained", (await day.UntilRollIsAsync("paused")).Reason);
+        await day.UntilAsync(
+            "web is back", async () => await day.Cluster.GetAsync("web") is { State: ServiceState.Started, Owner.Value: "n1" });
+        Assert.Equal(["drain n1", "undrain n1"], day.Acts);
+    }
+
+    [Fact]
+    public async Task An_option_before_a_subcommand_is_an_error()
+    {
+        CommandEnd cancel = await CommandProcess.RunAsync(new Dictionary<string, string>(), ["roll", "--dry-run", "cancel"]);
+
+        Assert.Equal((2, true), (cancel.Code, cancel.Error.Contains("--dry-run cannot precede", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    [Trait("Level", "2")]
+    public async Task A_restore_ends_it()
+    {
+        await using PatchDay day = await PatchDay.StartAsync(servers);
+        await day.PostAsync("roll", new { reboots = true });
+
+        await day.Cluster.ExecuteAsync(Machine.Service.Backups.DatabaseDump.EndWork);
+
+        Assert.Equal("cancelled", (await day.GetAsync<RollView>("roll")).State);
+        Assert.Equal(1, await day.Cluster.ScalarAsync<int>("SELECT COUNT(*) FROM quorate.outages WHERE kind = 'unknown'"));
+    }
+
+    [Fact]
     public async Task An_invalid_request_starts_nothing()
     {
         await using PatchDay day = await PatchDay.StartAsync();
@@ -91,4 +142,7 @@ public sealed class When_nodes_are_rolled(RealEngines servers) : IClassFixture<R
 
         Assert.Equal("none", (await day.GetAsync<RollView>("roll")).State);
     }
+
+    private static OperationEnded FailStart(OperateService order) =>
+        order.Action == NodeAction.Start ? ExecutorDouble.Fail(order) : PatchDay.Pass(order);
 }

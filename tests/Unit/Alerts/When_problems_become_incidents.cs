@@ -119,6 +119,33 @@ public sealed class When_problems_become_incidents
     }
 
     [Fact]
+    public void Work_on_a_frozen_daemon_is_a_note_for_a_quarter_of_an_hour()
+    {
+        FindingView loss = new() { Severity = "warning", Check = "node-loss", Code = "node-loss", Service = Site.Web.Name, Text = "" };
+        ClusterView cluster = Judged(Healthy with { Services = [Site.Web with { Flags = ["frozen"], Health = ServiceHealth.Down }] });
+        var since = PlannedWork.Since(cluster, new Dictionary<string, DateTimeOffset>(), _now);
+
+        Assert.Equal(["note", "note"], SeveritiesAfter(15));
+        Assert.Equal(["critical", "note"], SeveritiesAfter(16));
+
+        IEnumerable<string> SeveritiesAfter(int minutes) => ClusterFindings
+            .Of(Configuration, cluster with { OverdueWork = PlannedWork.Overdue(since, _now.AddMinutes(minutes)) }, [loss])
+            .Select(finding => finding.Severity);
+    }
+
+    [Theory]
+    [InlineData(false, "")]
+    [InlineData(true, "critical")]
+    public void A_service_that_a_forced_drain_has_stopped_is_no_incident_unless_it_fails(bool hasFailed, string alerts)
+    {
+        ServiceView stopped = Unplaced with { IsDisplaced = true, LastOwner = Site.N1, HasFailedEverywhere = hasFailed };
+
+        Pass(Healthy.With("n1", node => node with { IsDrained = true }) with { Services = [stopped] }, rounds: 12);
+
+        Assert.Equal(alerts, Raised);
+    }
+
+    [Fact]
     public void A_service_that_starts_nowhere_is_critical_also_while_it_is_tried_again()
     {
         ServiceView failing = Unplaced with { HasFailedEverywhere = true, CheckResult = CheckResult.Failed };

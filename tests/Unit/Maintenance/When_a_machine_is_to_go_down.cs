@@ -37,7 +37,7 @@ public sealed class When_a_machine_is_to_go_down
     {
         Absence absence = Of(5, 3).Without("n3").Absence();
 
-        Assert.Matches("no etcd majority.*n3 is not online", Assert.Single(absence.Obstacles(N1)));
+        Assert.Matches("no etcd majority.*n3 is away", Assert.Single(absence.Obstacles(N1)));
         Assert.Empty(absence.Obstacles(new("n4")));
     }
 
@@ -55,6 +55,10 @@ public sealed class When_a_machine_is_to_go_down
         Assert.Empty(cluster.Absence().Obstacles(new("n2")));
         Assert.Equal([$"{part} fails on n2"], MachineReturn.Missing(cluster.Nodes[1], cluster));
     }
+
+    [Fact]
+    public void The_node_of_a_running_roll_counts_as_away() =>
+        Assert.Matches("n2 must return first. A roll", (Of(3, 3).Absence() with { Rolled = new("n2") }).Obstacles(N1).First());
 
     [Fact]
     public void A_pair_without_fence_devices_can_spare_a_server()

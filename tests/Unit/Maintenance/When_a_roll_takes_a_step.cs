@@ -104,7 +104,8 @@ public sealed class When_a_roll_takes_a_step
         RollDecision paused = RollSteps.Next(At(RollStep.Rejoining), Seen(failing));
         Roll resumed = RollSteps.Resume(paused.Next, failing, Start);
 
-        Assert.Equal((RollOutcome.Pause, "service:web has failed"), (paused.Outcome, paused.Next.Reason));
+        Assert.Equal(RollOutcome.Pause, paused.Outcome);
+        Assert.StartsWith("service:web has failed", paused.Next.Reason, StringComparison.Ordinal);
         Assert.Equal(RollOutcome.Continue, RollSteps.Next(resumed, Seen(failing)).Outcome);
         Assert.Equal("n3 is not online", RollSteps.Next(resumed, Seen(failing.Without("n3"))).Next.Reason);
         Assert.Equal(RollOutcome.Pause, RollSteps.Next(resumed, Seen(failing with { IsMaintenance = true })).Outcome);
@@ -140,6 +141,22 @@ public sealed class When_a_roll_takes_a_step
         Assert.Contains("did not return to n1: service:web", Assert.Single(second.Next.Notes), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("second", true, null, RollStep.Rejoining)]
+    [InlineData("first", true, true, RollStep.Rebooting)]
+    [InlineData("first", false, true, RollStep.Running)]
+    [InlineData("first", false, null, RollStep.Rejoining)]
+    public void A_command_may_reboot_the_machine_itself_now_or_later(string boot, bool reboots, bool? isScheduled, string step)
+    {
+        RollCommandStatus ended = new() { State = "exited", ExitCode = 0, IsShutdownScheduled = isScheduled };
+        RollSituation seen = Seen(Drained.With("n1", node => node with { Boot = boot }));
+
+        RollDecision decision = RollSteps.Next(
+            At(RollStep.Running) with { Reboots = reboots }, seen with { Inspection = new() { Id = "", RollCommand = ended } });
+
+        Assert.Equal(step, decision.Next.Current()?.Step);
+    }
+
     [Fact]
     public void A_node_without_systemd_is_not_drained()
     {
@@ -151,7 +168,7 @@ public sealed class When_a_roll_takes_a_step
     private static Roll At(string step) => new()
     {
         Id = "r1", Command = "patch", Reboots = true, TimeLimitSeconds = 1800, StartedAt = Start, StepSince = Start,
-        Nodes = [new() { Name = N1, Step = step }], Turn = new() { WasDrained = false, Boot = "first" },
+        Nodes = [new() { Name = N1, Step = step }], Turn = new() { WasDrained = false, Boot = "first", CommandBoot = "first" },
     };
 
     private static RollSituation Seen(ClusterView cluster, string? command = null, int seconds = 0) =>

@@ -92,7 +92,7 @@ internal static class AlertCommand
 
     private static IEnumerable<string> Lines(string command, AlertTargetView[] targets) => (command, targets) switch
     {
-        ("add", [var one]) => [$"Added {one.Name}. To try it, run: quorate alert test {one.Name}"],
+        ("add", [var one]) => [$"Stored {one.Name}. To try it, run: quorate alert test {one.Name}"],
         ("remove", [var one]) => [$"Removed {one.Name}."],
         ("test", [var one]) => [$"{one.Name} has {(one.IsAccepted == true ? "accepted" : "not accepted")} the alert: {one.Response}"],
         (_, []) => ["No alert target exists. Add one with: quorate alert add"],

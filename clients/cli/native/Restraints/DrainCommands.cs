@@ -79,10 +79,13 @@ internal static class DrainCommands
                 Console.Error.WriteLine($"warning: {caution} Before it goes down, run: quorate maintenance on");
             }
 
+            // Otherwise the list of an earlier drain would undo the moves since then.
+            bool isReturn = !isOn && parsed.GetValue(returns)
+                && (await api.GetClusterAsync(cancellation)).Nodes.Any(known => known.Name == name && known.IsDrained);
             CommandReply reply = await api.SetDrainAsync(name, isOn, request, wait, cancellation);
             Outcome outcome = Outcome.Of($"{word} {name}", reply, wait);
             bool isJson = waiting.IsJson(parsed);
-            if (!isOn && parsed.GetValue(returns) && wait is { } returnMax && reply.Result == ResultCode.Success)
+            if (isReturn && wait is { } returnMax && reply.Result == ResultCode.Success)
             {
                 Outcome back = await new ServiceReturn(api, name).RunAsync(returnMax - Stopwatch.GetElapsedTime(began), cancellation);
                 CommandReply whole = reply with { Reasons = [.. reply.Reasons ?? [], .. back.Lines] };

@@ -26,7 +26,7 @@ internal sealed class NodeWaitCommand(ClusterApi api, NodeName node, bool needsR
         {
             Description = "How long to wait.", HelpName = "SECONDS", DefaultValueFactory = _ => TimeoutSecondsDefault,
         };
-        Option<bool> noRestart = new("--no-restart") { Description = "Do not wait for a drained node to restart first." };
+        Option<bool> noRestart = new("--no-restart") { Description = "Do not wait for a drained node to reboot first." };
         Option<bool> json = JsonOutput.Option();
         Command command = new("wait", "Wait until a machine is back, its engines are in sync, and the next one may go down.")
         {
@@ -83,6 +83,6 @@ internal sealed class NodeWaitCommand(ClusterApi api, NodeName node, bool needsR
     }
 
     private string[] MissingIn(NodeReadiness ready) => ready.Missing.Count > 0 ? [.. ready.Missing]
-        : needsRestart && !ready.HasRestarted ? [$"{node} has not restarted since its drain; if it need not, add --no-restart"]
+        : needsRestart && !ready.HasRestarted ? [$"{node} has not rebooted since its drain; if it need not, add --no-restart"]
         : [.. ready.ObstaclesOfOthers];
 }

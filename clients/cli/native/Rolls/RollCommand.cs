@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
 using Quorate.Cli.Display;
@@ -6,6 +7,7 @@ using Quorate.Cli.Drill;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Core.Maintenance;
 
 namespace Quorate.Cli.Rolls;
 
@@ -26,6 +28,17 @@ internal static class RollCommand
         {
             run, reboot, nodes, limit, force, dryRun, yes, noWait, json, Status(), Resume(), Cancel(),
         };
+        foreach (Command subcommand in command.Subcommands)
+        {
+            subcommand.Validators.Add(result =>
+            {
+                if ((result.Parent as CommandResult)?.Children.OfType<OptionResult>().FirstOrDefault(one => !one.Implicit) is { } option)
+                {
+                    result.AddError($"{option.Option.Name} cannot precede {subcommand.Name}");
+                }
+            });
+        }
+
         command.SetAction(async (parsed, cancellation) =>
         {
             StartRoll request = new()
@@ -33,9 +46,11 @@ internal static class RollCommand
                 RequestId = NewId(), Command = parsed.GetValue(run), Reboots = parsed.GetValue(reboot), IsForced = parsed.GetValue(force),
                 TimeLimitSeconds = parsed.GetValue(limit),
             };
-            if (request is { Command: null, Reboots: false })
+            if (RollPlan.FaultOf(request) is { } fault)
             {
-                Console.Error.WriteLine("quorate: roll needs --run COMMAND, --reboot, or both. To see the last one: quorate roll status");
+                Console.Error.WriteLine(request is { Command: null, Reboots: false }
+                    ? "quorate: roll needs --run COMMAND, --reboot, or both. To see the last one: quorate roll status"
+                    : $"quorate: {fault}");
                 return ExitCode.Usage;
             }
 

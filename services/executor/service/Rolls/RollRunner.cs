@@ -17,13 +17,17 @@ namespace Quorate.Executor.Service.Rolls;
 internal sealed class RollRunner(string directory, string? boot, Func<string[], Task<FenceAgentExit>>? run, ILogger logger)
 {
     private const string Unit = "quorate-roll.service";
+    private const string Scheduled = "/run/systemd/shutdown/scheduled";
     private const int OutputBytesMax = 4096;
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>A restart of the unit finds the directory <c>begun</c>. The command's changes are flushed before its status.</summary>
+    /// <summary>
+    /// A restart of the unit finds the directory <c>begun</c>. The command's changes are flushed before its status, also if it reboots.
+    /// </summary>
     private const string Wrapper = """
         files=${0%/*}
         mkdir "$files/begun" || exit
+        trap : TERM
         /bin/sh "$files/command" >"$files/output" 2>&1
         echo $? >"$files/status.new"
         sync
@@ -55,8 +59,9 @@ internal sealed class RollRunner(string directory, string? boot, Func<string[], 
         // In this order, a command that starts or ends meanwhile never looks lost.
         bool hasBegun = File.Exists(PathOf(roll, "command"));
         bool isRunning = Volatile.Read(ref _isActing) != 0 || await IsActiveAsync(run);
+        bool? isScheduled = File.Exists(Scheduled) ? true : null;
         return File.Exists(PathOf(roll, "status")) && int.TryParse(File.ReadAllText(PathOf(roll, "status")), out int code)
-            ? new() { State = "exited", ExitCode = code, Output = OutputOf(roll) }
+            ? new() { State = "exited", ExitCode = code, Output = OutputOf(roll), IsShutdownScheduled = isScheduled }
             : isRunning ? new() { State = "running" }
             : hasBegun ? new() { State = "unknown", Output = OutputOf(roll) }
             : new() { State = "new" };

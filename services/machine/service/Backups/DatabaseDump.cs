@@ -9,9 +9,22 @@ namespace Quorate.Machine.Service.Backups;
 /// <summary>Copies the cluster database to a backup and back, with PostgreSQL's own programs.</summary>
 internal sealed class DatabaseDump(BackupArchive archive, LocalMachine machine)
 {
+    /// <summary>A roll must not continue, and the time since the backup is unknown. Older backups lack these tables.</summary>
+    internal const string EndWork = """
+        DO $$
+        BEGIN
+            IF to_regclass('scheduler_gap') IS NOT NULL THEN
+                UPDATE scheduler_roll SET state = 'Cancelled', version = version + 1 WHERE state IN ('Running', 'Paused');
+                INSERT INTO scheduler_gap SELECT MAX(confirmed_at), extract(epoch FROM now()) * 1000 FROM scheduler_confirmation
+                HAVING COUNT(*) > 0 ON CONFLICT DO NOTHING;
+            END IF;
+        END $$;
+        """;
+
     /// <summary>Removes what only the old processes knew. Every service then counts as new, so a search precedes its start.</summary>
-    private const string ForgetRuntime = """
+    private const string ForgetRuntime = $"""
         RESET search_path;
+        {EndWork}
         TRUNCATE quorum_lease, quorum_fence, quorum_replica_beat, quorum_failsafe_report, quorum_maintenance,
             scheduler_membership, scheduler_inventory, scheduler_confirmation, scheduler_report, scheduler_inspectable, scheduler_problem,
             quorum_outbox, scheduler_outbox;

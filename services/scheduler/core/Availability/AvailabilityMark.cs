@@ -43,7 +43,8 @@ internal sealed record AvailabilityMark(string Kind, DateTimeOffset At, string C
         if (HasFailed(next) && (!HasFailed(before) || next.Checks?.FailedAt != before.Checks?.FailedAt))
         {
             DateTimeOffset evidence = now - TimeSpan.FromMilliseconds(Math.Clamp(failure?.WorkedMillisecondsAgo ?? 0, 0, int.MaxValue));
-            return new(Unplanned, evidence > before.Since ? evidence : before.Since, next.Checks?.Cause ?? next.Reason);
+            return new(
+                next.IsFrozen ? Planned : Unplanned, evidence > before.Since ? evidence : before.Since, next.Checks?.Cause ?? next.Reason);
         }
 
         bool isSwitchedOff = next is { IsSwitchedOff: true, DisabledFor: null } && before is not { IsSwitchedOff: true, DisabledFor: null };

@@ -58,6 +58,7 @@ internal sealed record Examination(DateTimeOffset InspectedAt)
     private static string FrameOf(ClusterView cluster) => Hash(
     [
         $"{cluster.Generation} {cluster.ConfigurationDigest}",
+        .. cluster.Services.Where(PlannedWork.IsRestrained).Select(service => service.Name.Value),
         .. (cluster.Warnings ?? []).Where(warning => warning.Code is not null).Select(warning => $"{warning.Code} {warning.Subject}"),
     ]);
 

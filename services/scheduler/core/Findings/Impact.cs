@@ -22,7 +22,9 @@ internal sealed class Impact(ClusterConfiguration configuration, ClusterView clu
 
     public FindingView Judge(FindingView finding) => !Severity.IsProblem(finding) ? finding : finding with
     {
-        Severity = IsOutage(finding) ? Severity.Critical : IsPlanned(finding) ? Severity.Note : Severity.Warning,
+        Severity = IsOrdered(finding) ? Severity.Note
+            : IsOutage(finding) ? Severity.Critical
+            : IsExplained(finding) ? Severity.Note : Severity.Warning,
     };
 
     private bool IsOutage(FindingView finding) => finding.Code switch
@@ -54,11 +56,23 @@ internal sealed class Impact(ClusterConfiguration configuration, ClusterView clu
         && definition.Needs.Concat(definition.Hosts.SelectMany(host => host.Hosts)).Any(name =>
             _services.GetValueOrDefault(name) is { Health: not ServiceHealth.Off } needed && !MoveWatch.Works(needed));
 
-    private bool IsPlanned(FindingView finding) => (PlannedWork.IsOrdered(finding, ServiceOf(finding))
-            && cluster.OverdueWork?.Contains(FindingCodes.KeyOf(finding)) != true)
+    /// <summary>A drain leaves a service without a node only if it is forced.</summary>
+    private bool IsOrdered(FindingView finding) => ServiceOf(finding) switch
+    {
+        { RunsTwice: true } => false,
+        { IsDisplaced: true, State: ServiceState.Stopped, HasFailedEverywhere: false } service
+            when Array.Exists(_excused, node => node.Name == service.LastOwner) => true,
+        var service => PlannedWork.IsOrdered(finding, service) && cluster.OverdueWork?.Contains(PlannedWork.KeyOf(finding)) != true,
+    };
+
+    private bool IsExplained(FindingView finding) => (finding.Code == Examination.NodeLoss && IsRecoverySuspended(finding.Service))
         || Array.Exists(_excused, node => (finding.Code == "node-offline" && finding.Node == node.Name)
             || AbsenceEffects.Explains(node.Name, finding)
             || (finding.Code == "service-degraded" && ServiceOf(finding) is { LacksReplica: true }));
+
+    /// <summary>That has a finding of its own, which becomes a warning in time.</summary>
+    private bool IsRecoverySuspended(ServiceName? name) => cluster.IsMaintenance || cluster.IsLocked
+        || cluster.Services.Any(service => service.Name == (name ?? service.Name) && PlannedWork.IsRestrained(service));
 
     private ServiceView? ServiceOf(FindingView finding) =>
         finding is { Check: "service", Service: { } name } ? _services.GetValueOrDefault(name) : null;

@@ -14,7 +14,12 @@ namespace Quorate.Scheduler.Core.Maintenance;
 /// <param name="Configuration">The active configuration.</param>
 internal sealed record Absence(ClusterView Status, MembershipChanged Membership, ClusterConfiguration Configuration)
 {
-    private NodeName[] Away => [.. Status.Nodes.Where(node => !IsPresent(node)).Select(node => node.Name)];
+    /// <summary>Another node whose turn it is in a running roll. It may go down at any time.</summary>
+    public NodeName? Rolled { get; init; }
+
+    private NodeName[] Away => [.. Status.Nodes.Where(node => !IsPresent(node) || node.Name == Rolled).Select(node => node.Name)];
+
+    private string RollNote => Rolled is { } node ? $" A roll is at work on {node}." : "";
 
     public static bool IsPresent(NodeView node) => node is { State: NodeState.Online, IsHandingOver: false };
 
@@ -28,13 +33,13 @@ internal sealed record Absence(ClusterView Status, MembershipChanged Membership,
 
         if (Away.Length > 0 && !KeepsQuorum([node, .. Away]) && KeepsQuorumIfAllReturn(node))
         {
-            yield return $"Without {node} the cluster has no quorum, and all services stop. {Names(Away)} must return first.";
+            yield return $"Without {node} the cluster has no quorum, and all services stop. {Names(Away)} must return first.{RollNote}";
         }
 
         if (ControlPlaneLoss.Of(node, Repaired(), isPlanned: true) is null
             && ControlPlaneLoss.Of(node, WithAbsentServers(), isPlanned: true) is var (effect, remedy))
         {
-            yield return $"Without {node}, {effect}. {remedy}".TrimEnd();
+            yield return $"Without {node}, {effect}. {remedy}".TrimEnd() + RollNote;
         }
     }
 
@@ -62,7 +67,8 @@ internal sealed record Absence(ClusterView Status, MembershipChanged Membership,
         [.. components.Select(component => component with { State = ComponentState.Up })];
 
     private bool Matters(NodeName node) =>
-        Status is { IsQuorate: true, IsMaintenance: false } && Status.Nodes.Any(known => known.Name == node && IsPresent(known));
+        Status is { IsQuorate: true, IsMaintenance: false } && node != Rolled
+        && Status.Nodes.Any(known => known.Name == node && IsPresent(known));
 
     private bool KeepsQuorum(HashSet<NodeName> down) =>
         QuorumForecast.Without(Membership, Configuration, down, default, isRecounted: false).IsQuorate;
@@ -83,7 +89,7 @@ internal sealed record Absence(ClusterView Status, MembershipChanged Membership,
         [
             new()
             {
-                Server = server.Name, Kind = Problems.Silent, Severity = Problems.Down, Text = $"{server.Name} is not online",
+                Server = server.Name, Kind = Problems.Silent, Severity = Problems.Down, Text = $"{server.Name} is away",
                 Remedy = $"{server.Name} must return first.",
             },
         ]);

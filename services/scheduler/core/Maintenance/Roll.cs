@@ -41,6 +41,9 @@ internal sealed record Roll
     /// <summary>The services that the roll has tried to bring back. None is brought back twice.</summary>
     public ImmutableArray<ServiceName> Returned { get; init; } = [];
 
+    /// <summary>Those of them that could not start on their node after its turn, and have not been seen on such a node since.</summary>
+    public ImmutableArray<ServiceName> Broken { get; init; } = [];
+
     /// <summary>The number of commands that the roll has given. It is part of their request ids.</summary>
     public int Requests { get; init; }
 
@@ -62,6 +65,12 @@ internal sealed record RollTurn
 
     /// <summary>The operator was told that the command failed or has an unknown outcome. A resume accepts that.</summary>
     public bool HasReportedFailure { get; init; }
+
+    /// <summary>True once the node was empty, so that the command may have begun.</summary>
+    public bool HasBegun { get; init; }
+
+    /// <summary>The boot in which that happened.</summary>
+    public string? CommandBoot { get; init; }
 
     /// <summary>The boot that the roll has asked to end.</summary>
     public string? Boot { get; init; }

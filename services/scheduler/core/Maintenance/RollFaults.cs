@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Core.Diagnostics;
 
 namespace Quorate.Scheduler.Core.Maintenance;
 
@@ -21,6 +22,6 @@ internal static class RollFaults
         .. cluster.Nodes.Where(node => node.Name != excused && !Absence.IsPresent(node)).Select(node => $"{node.Name} is not online"),
         .. cluster.Services.Where(service => service.Health != ServiceHealth.Off
                 && (service.State is ServiceState.Failed or ServiceState.Recoverable || service.CheckResult == CheckResult.Failed))
-            .Select(service => $"{service.Name} has failed"),
+            .Select(service => $"{service.Name} has failed (quorate why {ShellWord.Of(service.Name)} shows where)"),
     ];
 }

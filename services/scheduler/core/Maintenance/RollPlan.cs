@@ -15,13 +15,15 @@ internal static class RollPlan
     private const int CommandLengthMax = 8_000;
 
     /// <summary>Why the request is invalid; null if it is valid.</summary>
-    public static string? FaultOf(StartRoll request, ClusterView cluster) => request switch
+    public static string? FaultOf(StartRoll request, ClusterView cluster) => FaultOf(request) ?? FaultOf(request.Nodes, cluster);
+
+    public static string? FaultOf(StartRoll request) => request switch
     {
         { Command: null, Reboots: not true } => "a roll needs a command, a reboot, or both",
         { Command: { } command } when string.IsNullOrWhiteSpace(command) || command.Length > CommandLengthMax || command.Contains('\0') =>
             $"the command must have 1 to {CommandLengthMax} characters, and no NUL",
         { TimeLimitSeconds: < 1 or > TimeLimitSecondsMax } => $"the time limit must be 1 to {TimeLimitSecondsMax} seconds",
-        _ => FaultOf(request.Nodes, cluster),
+        _ => null,
     };
 
     public static string? FaultOf(IReadOnlyList<NodeName>? nodes, ClusterView cluster) => nodes is not null

@@ -16,6 +16,9 @@ internal sealed record RollSituation(ClusterView Status, NodeReadiness Readiness
 
     /// <summary>True if one of <see cref="Roll.OpenRequests"/> had no result before the status was read.</summary>
     public bool HasOpenRequests { get; init; }
+
+    /// <summary>The results of the others.</summary>
+    public IReadOnlyList<CommandAnswered> Results { get; init; } = [];
 }
 
 /// <summary>The roll after one observation.</summary>

@@ -37,6 +37,7 @@ internal sealed class RollSteps(Roll roll, RollNodeView current, NodeView node, 
     public static Roll Resume(Roll roll, ClusterView status, DateTimeOffset now) => (roll with
     {
         KnownFaults = [.. RollFaults.Of(status, roll.Current()?.Name)],
+        Broken = [.. BrokenServices.Remaining(roll, status)],
         StepSince = now,
         Reason = "resumed",
         Turn = roll.Turn with { SteadySince = null },
@@ -50,9 +51,36 @@ internal sealed class RollSteps(Roll roll, RollNodeView current, NodeView node, 
             return Wait("no quorum replica confirms the state of the cluster");
         }
 
+        if (current.Step == RollStep.Returning && seen.HasOpenRequests)
+        {
+            return Wait("services are returning");
+        }
+
+        if (BrokenServices.NewIn(roll, Name, seen.Results) is [var first, ..] failed)
+        {
+            return new(
+                roll with
+                {
+                    Broken = roll.Broken.AddRange(failed.Select(result => result.Service).OfType<ServiceName>()), OpenRequests = [],
+                    Reason = BrokenServices.Describe(first, Name),
+                },
+                RollOutcome.Pause);
+        }
+
+        // While nothing has been done to the node, it can take back a service. So a failed start is awaited to the last node.
+        ServiceView[] leaving = current.Step == RollStep.Draining && roll.Turn is { WasDrained: false, HasBegun: false } && !roll.IsForced
+            ? [.. Open.Where(service => service.State is not (ServiceState.Failed or ServiceState.Started))] : [];
+        if (leaving.FirstOrDefault(service => service.HasFailedEverywhere) is { } stranded)
+        {
+            RollDecision undone = Request(Enter(RollStep.Deciding, roll with { Turn = new() }), OrderName.Undrain);
+            string reason = $"{stranded.Name} can start on no other node, so {Name} was undrained: {stranded.Reason}";
+            return undone with { Outcome = RollOutcome.Pause, Next = undone.Next with { Reason = reason } };
+        }
+
         bool mayBeAway = current.Step is RollStep.Running or RollStep.Rebooting or RollStep.Rejoining
             || (current.Step == RollStep.Deciding && roll.Turn.WasDrained is not null);
-        IEnumerable<string> present = RollFaults.Of(seen.Status, mayBeAway ? Name : default(NodeName?));
+        ClusterView settled = seen.Status with { Services = [.. seen.Status.Services.Except(leaving)] };
+        IEnumerable<string> present = RollFaults.Of(settled, mayBeAway ? Name : default(NodeName?));
         string[] faults = [.. RollFaults.OfModes(seen.Status), .. present.Except(roll.KnownFaults)];
         return faults.Length > 0 ? Pause(string.Join("; ", faults.Take(FaultsNamedMax))) : current.Step switch
         {
@@ -70,6 +98,7 @@ internal sealed class RollSteps(Roll roll, RollNodeView current, NodeView node, 
     private RollDecision BeforeDrain() => (Obstacles, seen.Inspection) switch
     {
         _ when !Absence.IsPresent(node) => Wait($"{Name} is not online"),
+        _ when !roll.IsForced && BrokenServices.Obstacles(roll, Name, seen.Status).FirstOrDefault() is { } broken => Pause(broken),
         ([_, ..] obstacles, _) => Wait(string.Join(' ', obstacles), DecisionTimeMax),
         (_, null) => Wait($"{Name} does not respond", DecisionTimeMax),
         (_, { RollCommand: null }) =>
@@ -85,8 +114,9 @@ internal sealed class RollSteps(Roll roll, RollNodeView current, NodeView node, 
     private RollDecision Drain()
     {
         ServiceView[] open = Open;
+        RollTurn begun = roll.Turn with { HasBegun = true, CommandBoot = roll.Turn.CommandBoot ?? node.Boot };
         return !node.IsDrained || seen.HasOpenRequests ? Wait($"the drain of {Name} is not confirmed")
-            : open.Length == 0 ? Enter(RollStep.Running, roll)
+            : open.Length == 0 ? Enter(RollStep.Running, roll with { Turn = begun })
             : open.FirstOrDefault(IsStuck) is { } stuck && seen.Now - roll.StepSince > MachineReturn.SteadyTime
                 ? Pause($"a service cannot leave {Name}: {MoveWatch.Describe([stuck])}")
             : Wait($"{open.Length} left: {MoveWatch.Describe(open.Take(FaultsNamedMax))}");
@@ -102,11 +132,13 @@ internal sealed class RollSteps(Roll roll, RollNodeView current, NodeView node, 
         { State: "new" } when roll.Command is { } command =>
             Order(new RunRollCommand { Roll = roll.Id, Command = command }, $"the command is starting on {Name}"),
         { State: "new" } => AfterCommand(roll),
+        { IsShutdownScheduled: true } when !roll.Reboots => Wait($"{Name} has a scheduled shutdown, which must happen while it is drained"),
         var ended => Conclude(ended, roll.WithCurrent(entry => entry with { ExitCode = ended.ExitCode, Output = ended.Output })),
     };
 
+    /// <summary>A machine that a successful command has rebooted is not rebooted again.</summary>
     private RollDecision Conclude(RollCommandStatus ended, Roll noted) => ended.ExitCode == 0 || roll.Turn.HasReportedFailure
-        ? AfterCommand(noted)
+        ? ended.ExitCode == 0 && node.Boot != roll.Turn.CommandBoot ? Enter(RollStep.Rejoining, noted) : AfterCommand(noted)
         : new(
             noted with
             {
@@ -139,10 +171,9 @@ internal sealed class RollSteps(Roll roll, RollNodeView current, NodeView node, 
 
     private RollDecision Return()
     {
-        if (node.IsDrained || seen.HasOpenRequests)
+        if (node.IsDrained)
         {
-            return Wait(
-                node.IsDrained ? $"{Name} is still drained; run: quorate undrain {ShellWord.Of(node.Name)}" : "services are returning");
+            return Wait($"{Name} is still drained; run: quorate undrain {ShellWord.Of(node.Name)}");
         }
 
         if (DrainProgress.Unsettled(Name, seen.Status, seen.Readiness.Moved) is [_, ..] unsettled)

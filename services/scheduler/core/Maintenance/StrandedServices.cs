@@ -51,7 +51,9 @@ internal static class StrandedServices
                 ? $"{service.Name} is the last running instance of its clone." : null;
         }
 
-        return planned.Action == "stop" ? $"{service.Name} would stop: {planned.Reason.TrimEnd('.')}."
+        return planned.Action == "stop"
+            ? $"{service.Name} would stop: {string.Join("; ", planned.Reason.TrimEnd('.').Split("; ").Distinct())}. "
+                + "If it may, disable it first."
             : isHere && service.Name.Type == CloneMember.RoleType && planned.Node == node && !allowsRestart && !cluster.IsMaintenance
                 ? $"{service.Name} has no replica that could take over: {planned.Reason.TrimEnd('.')}."
                 : null;

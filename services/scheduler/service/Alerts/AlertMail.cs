@@ -23,7 +23,7 @@ internal static class AlertMail
         SecureSocketOptions security = server.Scheme == "smtps" ? SecureSocketOptions.SslOnConnect
             : server.IsLoopback ? SecureSocketOptions.None
             : password is null ? SecureSocketOptions.StartTlsWhenAvailable : SecureSocketOptions.StartTls;
-        using SmtpClient client = new()
+        using TolerantClient client = new()
         {
             CheckCertificateRevocation = false,
             ServerCertificateValidationCallback =
@@ -36,7 +36,7 @@ internal static class AlertMail
             await (password is null ? Task.CompletedTask : client.AuthenticateAsync(Uri.UnescapeDataString(server.UserInfo), password, ct));
             string response = await client.SendAsync(message, ct);
             await client.DisconnectAsync(quit: true, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return new($"SMTP status 250 {response}", IsAccepted: true);
+            return new(string.Join("; ", client.Refusals.Prepend($"SMTP status 250 {response}")), IsAccepted: true);
         }
         catch (SmtpCommandException refusal)
         {
@@ -58,5 +58,16 @@ internal static class AlertMail
         message.To.AddRange(target.Recipients.Select(recipient => new MailboxAddress(null, recipient)));
         message.Headers.Add("Auto-Submitted", "auto-generated");
         return message;
+    }
+
+    /// <summary>One refused recipient does not keep the mail from the others.</summary>
+    private sealed class TolerantClient : SmtpClient
+    {
+        public List<string> Refusals { get; } = [];
+
+        protected override void OnRecipientNotAccepted(MimeMessage message, MailboxAddress mailbox, SmtpResponse response) =>
+            Refusals.Add($"{mailbox.Address} is refused with {(int)response.StatusCode} {response.Response}");
+
+        protected override void OnNoRecipientsAccepted(MimeMessage message) => throw new IOException(string.Join("; ", Refusals));
     }
 }

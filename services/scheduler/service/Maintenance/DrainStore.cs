@@ -23,7 +23,7 @@ internal static class DrainStore
             {
                 name = node.Value,
                 document = JsonSerializer.Serialize(
-                    new Start(found.Incarnation, DrainProgress.Movable(node, before)), SchedulerJson.Options),
+                    new Start(found.Boot ?? found.Incarnation?.Value, DrainProgress.Movable(node, before)), SchedulerJson.Options),
             },
             work.Transaction, cancellationToken: ct));
 
@@ -32,5 +32,6 @@ internal static class DrainStore
             "SELECT document FROM scheduler_drain WHERE node = @name", new { name = node.Value }, work.Transaction,
             cancellationToken: ct)));
 
-    internal sealed record Start(Incarnation? Incarnation, ServiceName[] Services);
+    /// <summary>For a node that reports no boot, its incarnation stands in.</summary>
+    internal sealed record Start(string? Boot, ServiceName[] Services);
 }

@@ -21,10 +21,16 @@ internal sealed class ReadinessQuery(StatusQuery status, Simulation simulation, 
     /// <param name="ct">Cancels the reading.</param>
     public async Task<NodeReadiness> ReadAsync(ClusterView cluster, NodeName name, bool allowsRestart, CancellationToken ct)
     {
-        (MembershipChanged? membership, DrainStore.Start? start) = await units.Create().RunAsync(
-            async (work, token) => (await MembershipStore.NewestAsync(work, token), await DrainStore.ReadAsync(work, name, token)), ct);
+        (MembershipChanged? membership, DrainStore.Start? start, RollSaga roll) = await units.Create().RunAsync(
+            async (work, token) => (
+                await MembershipStore.NewestAsync(work, token), await DrainStore.ReadAsync(work, name, token),
+                await RollStore.ReadAsync(work, locks: false, token)),
+            ct);
         NodeView? node = cluster.Nodes.FirstOrDefault(known => known.Name == name);
-        Absence? absence = membership is null ? null : new(cluster, membership, configuration.Current);
+        Absence? absence = membership is null ? null : new(cluster, membership, configuration.Current)
+        {
+            Rolled = roll.IsRunning && roll.Roll?.Current() is { } turn && turn.Name != name ? turn.Name : default(NodeName?),
+        };
         return new()
         {
             Obstacles = [.. absence?.Obstacles(name) ?? [], .. await StrandedAsync(cluster, node, allowsRestart, ct)],
@@ -33,7 +39,7 @@ internal sealed class ReadinessQuery(StatusQuery status, Simulation simulation, 
             ObstaclesOfOthers =
                 [.. cluster.Nodes.Where(other => other.Name != name).SelectMany(other => absence?.Obstacles(other.Name) ?? [])],
             Moved = start?.Services ?? [],
-            HasRestarted = node is not { IsDrained: true, Incarnation: { } incarnation } || incarnation != start?.Incarnation,
+            HasRestarted = node is not { IsDrained: true } || (node.Boot ?? node.Incarnation?.Value) != start?.Boot,
         };
     }
 

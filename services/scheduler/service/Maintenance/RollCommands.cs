@@ -98,13 +98,14 @@ internal sealed class RollCommands(
     }
 
     private static string Leftovers(Roll roll) => roll is { Turn.WasDrained: false } && roll.Current() is { } node
-        ? $"the roll is cancelled. Check {node.Name}, where a command or a reboot may continue, "
+        ? $"an operator has ended the roll. Check {node.Name}, where a command or a reboot may continue, "
             + $"then run: quorate undrain {ShellWord.Of(node.Name)} --return"
-        : "the roll is cancelled";
+        : "an operator has ended the roll";
 
     private string[] ObstaclesOf(ICommand command, ClusterView status) => command switch
     {
         StartRoll start when RollPlan.FaultOf(start, status) is { } fault => [fault],
+        StartRoll when RollFaults.OfModes(status).ToArray() is [_, ..] modes => [.. modes.Select(mode => $"no roll can run while {mode}")],
         StartRoll { IsForced: not true } when _plan is { Reason.Length: > 0 } =>
             [.. _plan.Reason.Split('\n'), "Nothing was changed. To roll in any case, add --force (isForced in the API)."],
         _ => [],

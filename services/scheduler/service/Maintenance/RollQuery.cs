@@ -18,6 +18,11 @@ internal sealed class RollQuery(UnitOfWorkFactory units, IDatabase database, Rea
     {
         IReadOnlyList<NodeName> nodes = chosen ?? RollPlan.Order(cluster, await FindPrimaryAsync(ct));
         List<string> obstacles = [.. RollPlan.Obstacles(cluster, nodes)];
+        if (await ReadAsync(showsCommand: false, ct) is { State: "running" or "paused" } other)
+        {
+            obstacles.Add($"Another roll is {other.State}.");
+        }
+
         foreach (NodeName node in nodes)
         {
             NodeReadiness ready = await readiness.ReadAsync(cluster, node, allowsRestart: false, ct);

@@ -16,7 +16,7 @@ internal sealed class RollWarnings : IWarningSource
                 Subject = roll.Current()?.Name.Value,
                 Text = $"The roll is paused: {roll.Reason.TrimEnd('.')}. "
                     + string.Concat(cluster.Nodes.Where(node => node.IsDrained && node.Name == roll.Current()?.Name)
-                        .Select(node => $"{node.Name} stays drained, and takes over no service. "))
+                        .Select(node => $"{node.Name} stays drained, and takes over no service until you undrain it. "))
                     + "See quorate roll status, then run: quorate roll resume",
             },
         ];

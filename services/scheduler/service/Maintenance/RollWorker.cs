@@ -66,11 +66,10 @@ internal sealed class RollWorker(
 
     private async Task<RollSituation> ObserveAsync(Roll roll, NodeName name, CancellationToken ct)
     {
-        bool hasOpenRequests = false;
+        List<OperationRow?> requests = [];
         foreach (string id in roll.OpenRequests)
         {
-            hasOpenRequests |= await units.Create().RunAsync((work, token) => OperationStore.FindAsync(work, id, token), ct)
-                is { State: not OperationRow.Answered };
+            requests.Add(await units.Create().RunAsync((work, token) => OperationStore.FindAsync(work, id, token), ct));
         }
 
         ClusterView status = await readiness.StatusAsync(ct);
@@ -81,7 +80,8 @@ internal sealed class RollWorker(
         return new(status, await readiness.ReadAsync(status, name, allowsRestart: false, ct), time.GetUtcNow())
         {
             Inspection = inspection,
-            HasOpenRequests = hasOpenRequests,
+            HasOpenRequests = requests.Exists(request => request is { State: not OperationRow.Answered }),
+            Results = [.. requests.OfType<OperationRow>().Select(OperationStore.AnswerIn).OfType<CommandAnswered>()],
         };
     }
 

@@ -15,7 +15,8 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
     private static readonly string[] Open = ["/health/live", "/health/ready", "/metrics", "/api/services/nobody/health"];
 
     /// <summary>What is looked at, and holds more than an observer may know.</summary>
-    private static readonly string[] LookedAtByOperators = ["/api/config", "/api/queues/nobody", "/api/tokens", "/api/fence-agents"];
+    private static readonly string[] LookedAtByOperators =
+        ["/api/config", "/api/queues/nobody", "/api/tokens", "/api/fence-agents", "/api/alerts"];
 
     /// <summary>What is posted for its body alone, and changes nothing.</summary>
     private const string AskedByObservers = "/api/simulate";

@@ -20,7 +20,7 @@ public sealed class When_the_dashboard_calls_the_API() : A_scheduler(null)
             ("relocate&service=web&node=n3", "web", "move n3"), ("restart&service=web", "web", "restart n1"),
             ("disable&service=web", "web", "stop"), ("freeze&service=web", "web", "stay n1"),
             ("enable&service=off&node=n2", "off", "start n2"), ("migrate&service=vm:guest&node=n3", "vm:guest", "migrate n3"),
-            ("drain&node=n1", "web", "move n2"), ("maintenance-on", "web", "stay n1"),
+            ("drain&node=n1", "pinned", "refused"), ("drain&node=n2", "web", "stay n1"), ("maintenance-on", "web", "stay n1"),
             ("migrate&service=web&node=n3", "web", "refused"), ("fence&node=n1", "web", "move n2"),
             ("fence&node=n2", "web", "refused"), ("acknowledge-fence&node=n1", "web", "refused"),
         ];

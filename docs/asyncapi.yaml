@@ -1087,6 +1087,7 @@ components:
           ban: n2
           banSeconds: 3
           unban: n2
+          isForced: true
     RestartService:
       name: RestartService
       summary: Stop the service and start it on the same node, like clusvcadm -R. The response is CommandAnswered.
@@ -2011,7 +2012,7 @@ components:
           type:
           - boolean
           - "null"
-          description: True to skip the check of added and changed resources on the nodes, which can refuse the command.
+          description: True to accept new warnings, and to skip the check of added and changed resources on the nodes.
         autoVersion:
           type:
           - boolean
@@ -2396,6 +2397,11 @@ components:
           - "null"
           minLength: 1
           description: 'The older form of UnbanService: the service may run on this node again.'
+        isForced:
+          type:
+          - boolean
+          - "null"
+          description: True to accept a node on which the service's verification fails.
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).

@@ -15,6 +15,6 @@ public sealed record ApplyOptions : CommandOptions
     /// <summary>Refuses a file that has warnings.</summary>
     public bool Strict { get; init; }
 
-    /// <summary>Skips the check of added and changed resources on the nodes.</summary>
+    /// <summary>Accepts new warnings, and skips the check of added and changed resources on the nodes.</summary>
     public bool IsForced { get; init; }
 }

@@ -45,7 +45,9 @@ internal static class CommandCatalogue
         {
             CommandLine = "restart --rolling", IsSelectedBy = message => message is RestartService { IsRolling: true, Resource: null },
         },
-        Service<RelocateService>("relocate", ["node"], its => new() { RequestId = its.Id, Service = its.Service, Node = its.Node }) with
+        Service<RelocateService>(
+            "relocate", ["node", "isForced"],
+            its => new() { RequestId = its.Id, Service = its.Service, Node = its.Node, IsForced = its.IsForced }) with
         {
             Help = new("Move a service to another node.", HelpGroup.Control, "relocate web beta"),
             Effect = "Stops the service and starts it on another node.",

@@ -21,7 +21,7 @@ public sealed record ApplyConfiguration : ICommand
     /// </summary>
     public int? BaseVersion { get; init; }
 
-    /// <summary>True to skip the check of added and changed resources on the nodes, which can refuse the command.</summary>
+    /// <summary>True to accept new warnings, and to skip the check of added and changed resources on the nodes.</summary>
     public bool? IsForced { get; init; }
 
     /// <summary>

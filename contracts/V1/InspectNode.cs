@@ -41,4 +41,7 @@ public sealed record InspectNode
 
     /// <summary>The other part of <see cref="Frozen"/>.</summary>
     public IReadOnlyList<ServiceName>? Unfrozen { get; init; }
+
+    /// <summary>Requests what the services of the configuration with this digest depend on.</summary>
+    public string? ComparedDigest { get; init; }
 }

@@ -52,4 +52,13 @@ public sealed record NodeInspection
 
     /// <summary>How many resources the node is still checking for the first time. A later inspection has their results.</summary>
     public int? DeferredResources { get; init; }
+
+    /// <summary>The response to <see cref="InspectNode.ComparedDigest"/>; null from 0.5.0.</summary>
+    public IReadOnlyList<DependencyDigest>? Dependencies { get; init; }
+
+    /// <summary>Why <see cref="Dependencies"/> is null although it was requested.</summary>
+    public string? DependenciesIncomplete { get; init; }
+
+    /// <summary>Of the resources that have a command and do not run here. Reported with <see cref="Problems"/>; null from 0.5.0.</summary>
+    public IReadOnlyList<ResourceVerification>? Verifications { get; init; }
 }

@@ -31,4 +31,8 @@ public sealed record RelocateService : IServiceCommand
     /// <summary>The older form of <see cref="UnbanService"/>: the service may run on this node again.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeName? Unban { get; init; }
+
+    /// <summary>True to accept a node on which the service's verification fails.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? IsForced { get; init; }
 }

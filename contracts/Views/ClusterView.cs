@@ -49,4 +49,7 @@ public sealed record ClusterView
 
     /// <summary>The keys of the findings about planned work that has taken too long. Not serialized.</summary>
     internal IReadOnlySet<string>? OverdueWork { get; init; }
+
+    /// <summary>Set only for an examination.</summary>
+    internal bool IsRolling { get; init; }
 }

@@ -13,4 +13,7 @@ public sealed record ConfigurationFindingView
     public required string Code { get; init; }
 
     public required string Text { get; init; }
+
+    /// <summary>True unless the active configuration has the same warning. An error is always new.</summary>
+    public bool IsNew { get; init; }
 }

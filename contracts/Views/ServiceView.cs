@@ -49,6 +49,9 @@ public sealed record ServiceView
     /// <summary>True from a start that has failed on all nodes until one succeeds. Not serialized.</summary>
     internal bool HasFailedEverywhere { get; init; }
 
+    /// <summary>The standbys on which its verification fails; null for none.</summary>
+    internal IReadOnlyList<NodeName>? FailsOn { get; init; }
+
     /// <summary>True if a copy is known beside that of its owner. Not serialized.</summary>
     internal bool RunsTwice { get; init; }
 

@@ -96,7 +96,7 @@ class OnQuorate(Quorate):
         self._version += 1
         text = cluster_conf(self.work, self._version, None, has_services=False)
         (self.work.directory / "next.conf").write_text(text.replace("<rm>", f'<rm status_poll_interval="1">{services}'))
-        self.command("config", "apply", str(self.work.directory / "next.conf"))
+        self.command("config", "apply", str(self.work.directory / "next.conf"), "--force")
 
     def services(self) -> dict[str, Any]:
         return {service["name"]: service for service in self.request("cluster")["services"]}

@@ -25,6 +25,7 @@ import process_faults
 import roll_stories
 import server_stories
 import setup_stories
+import standby_story
 import upgrade as upgrades
 import upkeep
 from faults import Fault
@@ -220,6 +221,7 @@ CATALOGUE: list[Story | Suite] = [
     *_group(CLONES, clone_stories.STORIES, clone_stories.play, RESOURCES, 120),
     *_group(replace(WITH_DATABASES, name="pacemaker", layout=THREE), clone_stories.COMPARED, clone_stories.play_with_pacemaker, (), 90),
     _story(DEBIAN, "daemons", package_story.play, (*RESOURCES, "clients/cli"), 840, destroys=True),
+    _story(DEBIAN, "standbys", standby_story.play, (*RESOURCES, "clients/cli"), 480, destroys=True),
     _story(ROLLED, "three", roll_stories.with_clients, DAEMONS + SETUP[:2], 300),
     _story(ROLLED, "upgrade", roll_stories.upgrade, DAEMONS + SETUP, 300, destroys=True),
     _story(ROLLED, "alerts", alert_story.play, DAEMONS + SETUP[:2], 720, destroys=True),

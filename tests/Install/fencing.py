@@ -74,7 +74,7 @@ def delays(machine: Machine, layout: Layout) -> dict[str, float]:
 
 def _apply(machine: Machine, cluster: ElementTree.Element) -> None:
     cluster.set("config_version", str(int(cluster.attrib["config_version"]) + 1))
-    machine.run("tee /root/cluster.conf | quorate config apply /dev/stdin", stdin=ElementTree.tostring(cluster, "unicode"))
+    machine.run("tee /root/cluster.conf | quorate config apply /dev/stdin --force", stdin=ElementTree.tostring(cluster, "unicode"))
 
 
 def _configuration(machine: Machine) -> ElementTree.Element:

@@ -58,6 +58,7 @@ internal static class CommandLine
         ("why", WhyCommand.Why),
         ("logs", LogsCommand.Create),
         ("doctor", DoctorCommand.Create),
+        ("diff", DiffCommand.Create),
         ("drill", DrillCommand.Create),
         ("history", WhyCommand.History),
         ("availability", AvailabilityCommand.Create),

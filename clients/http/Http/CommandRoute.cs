@@ -67,5 +67,9 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
         };
 
     private static CommandRoute OfService(string verb, ServiceArguments given) => Of(
-        given.Service, verb, new() { RequestId = given.Id, Node = given.Node?.Value, Seconds = given.Seconds, Resource = given.Resource });
+        given.Service, verb,
+        new()
+        {
+            RequestId = given.Id, Node = given.Node?.Value, Seconds = given.Seconds, Resource = given.Resource, IsForced = given.IsForced,
+        });
 }

@@ -19,6 +19,29 @@ public static class EditFindings
             .Select(resource => resource.Attributes["agent"]).Where(agent => AgentCall.ParseAgentName(agent) is not null).Distinct();
     }
 
+    /// <summary>The fence agents that get an option which they did not have before.</summary>
+    internal static IEnumerable<string> ChangedFenceAgents(ConfigurationResult before, ConfigurationResult after) =>
+        after.AgentOptions.Where(option => option.IsOfFenceAgent)
+            .ExceptBy(before.AgentOptions.Select(old => (old.Agent, old.Name)), option => (option.Agent, option.Name))
+            .Select(option => option.Agent).Distinct();
+
+    /// <summary>A warning for each agent that no node has, unless the configuration used it before.</summary>
+    internal static IEnumerable<ConfigProblem> OfMissingAgents(
+        ConfigurationResult before, ConfigurationResult after, IEnumerable<string> agents) =>
+        from agent in agents.Except(OcfResources(before).Select(resource => resource.Attributes["agent"])).Order(StringComparer.Ordinal)
+        select new ConfigProblem(
+            ConfigSeverity.Warning, ProblemCode.BadAgentName, OcfResources(after).First(one => one.Attributes["agent"] == agent).Line,
+            $"{agent} is not installed on any node; see `quorate agents list`");
+
+    /// <summary>Why an edit with these new findings needs force; null if it does not.</summary>
+    /// <remarks>A valid setting of rgmanager that has no effect here is no mistake.</remarks>
+    internal static string? Objection(IEnumerable<ConfigProblem> introduced) =>
+        introduced.Where(problem => !IsAdvice(problem) && problem.Code is not (ProblemCode.NotYetUsed or ProblemCode.QuorumDiskIgnored))
+            .ToArray() is [var first, .. var others]
+            ? $"the change causes new warnings ({first.Code}: {first.PublicText.TrimEnd('.')}"
+                + (others is [] ? ")" : $", and {others.Length} more)")
+            : null;
+
     /// <summary>All errors, and the warnings that are new. Resources of the given agents are checked against their metadata.</summary>
     public static IEnumerable<ConfigProblem> Between(ConfigurationResult before, ConfigurationResult after, IReadOnlyList<AgentView> agents)
     {
@@ -46,8 +69,14 @@ public static class EditFindings
         from option in read.AgentOptions
         let names = agent.Parameters.Select(parameter => parameter.Name)
         where option.Agent == agent.Name && names.Any() && !names.Contains(option.Name)
+            && !(option.IsOfFenceAgent && names.Contains(option.Name.Replace('-', '_')))
         select new ConfigProblem(ConfigSeverity.Warning, ProblemCode.UnknownAttribute, option.Line,
-            $"{option.Element}: {option.Name} is not a parameter of {agent.Name}{NearestName.Hint(option.Name, names)}");
+            $"{option.Element}: {option.Name} is not a parameter of {agent.Name}{NearestName.Hint(option.Name, names)}")
+        {
+            // A misplaced quote makes a name of a part of a password.
+            PublicText = $"{option.Element}: {(option.IsOfFenceAgent ? "an attribute" : option.Name)} is not a parameter of {agent.Name}"
+                + NearestName.Hint(option.Name, names),
+        };
 
     /// <summary>These are warnings, because the metadata of some agents is stricter than their code.</summary>
     private static IEnumerable<ConfigProblem> InvalidParameters(ConfigurationResult read, AgentView agent) =>

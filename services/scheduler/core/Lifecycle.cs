@@ -29,6 +29,7 @@ public static class Lifecycle
             ServiceEvent.CopySearched report => SearchBeforeStart.OnFinding(NodeLossWorkflow.Settled(draft), report),
             ServiceEvent.CopyReported report => Adoption.OnUnmanaged(NodeLossWorkflow.Settled(draft), report),
             ServiceEvent.StraySurveyed survey => Health.StrayCopies.OnSurvey(draft, survey),
+            ServiceEvent.Verified result => Standbys.FailedVerifications.OnVerified(draft, result),
             ServiceEvent.OwnerEnded ended => NodeLossWorkflow.OnOwnerEnded(draft, ended),
             _ => throw new InvariantViolation($"unknown event {cause.GetType().Name}"),
         });

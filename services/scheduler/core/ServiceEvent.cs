@@ -13,7 +13,7 @@ public abstract record ServiceEvent
     /// <summary>An operator asks. The shell has already refused unknown services and answered repeated request ids.</summary>
     public sealed record CommandReceived(CommandKind Kind, string RequestId, NodeName? Node) : ServiceEvent
     {
-        /// <summary>The seconds of a ban, or the resource to restart.</summary>
+        /// <summary>The seconds of a ban, the resource to restart, or the word that forces a relocation.</summary>
         internal string? Argument { get; init; }
     }
 
@@ -41,6 +41,9 @@ public abstract record ServiceEvent
 
     /// <summary>The membership may have ended an incarnation this service depends on (owner or hold); it says whether it has.</summary>
     public sealed record OwnerEnded(NodeName Node, Incarnation Incarnation) : ServiceEvent;
+
+    /// <summary>A standby has run the service's verification. The failure is null unless it has failed.</summary>
+    internal sealed record Verified(NodeName Node, string? Failure) : ServiceEvent;
 
     /// <summary>A node's periodic search has found these resources outside cluster control. The list is null if it is undecided.</summary>
     internal sealed record StraySurveyed(NodeName Node, Incarnation Incarnation, IReadOnlyList<FoundResource>? Running) : ServiceEvent;

@@ -176,6 +176,11 @@ public sealed record ServiceRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal ProvenNodes? RanOn { get; init; }
 
+    /// <summary>See <see cref="Standbys.FailedVerifications"/>; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<Standbys.FailedVerification>? FailsOn { get; init; }
+
     /// <summary>For a role: the promotion score that its instance had as a replica; null if that is not known.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -62,11 +62,11 @@ internal static class Display
     public static string Tone(string word) => word switch
     {
         "started" or "running" or "online" or "up" or "best" or "better" or "good" or "start" or "active" or "ok" or "done"
-            or "isOff" or "completed" => "good",
+            or "isOff" or "completed" or "ready" => "good",
         "starting" or "stopping" or "migrating" or "move" or "migrate" or "adjust" or "reconfigure" or "frozen" or "drained"
             or "draining" or "deciding" or "rebooting" or "rejoining" or "returning" or "planned" => "busy",
         "recovering" or "degraded" or "partial" or "flapping" or "incomplete" or "warning" or "restart" or "wait" or "silent"
-            or "migration-failed" or "no-successor" or "slow-stop" or "paused" or "unknown" => "warn",
+            or "migration-failed" or "no-successor" or "slow-stop" or "paused" or "unknown" or "differs" => "warn",
         "failed" or "recoverable" or "lost" or "unreachable" or "held" or "parked" or "unreadable" or "stop" or "unhealthy"
             or "error" or "critical" or "alert" or "emergency" or "down" or "timedOut" or "unstartable" or "unplanned" => "bad",
         _ => "idle",

@@ -114,7 +114,7 @@ public static class SchedulerHost
         services.AddSingleton<ConfigurationHolder>();
         services.AddSingleton<ConfigurationLoader>();
         services.AddSingleton<ConfigurationChange>();
-        services.AddSingleton<EditPreview>();
+        services.AddSingleton<EditPreview>().AddSingleton<AgentReview>();
         services.AddSingleton<ConfigurationDifferences>();
         services.AddSingleton<EvaluationSignals>();
         services.AddSingleton<ArbiterLooks>();

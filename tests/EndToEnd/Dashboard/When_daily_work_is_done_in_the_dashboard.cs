@@ -62,6 +62,25 @@ public sealed class When_daily_work_is_done_in_the_dashboard(DashboardLab fixtur
     }
 
     [Fact]
+    public async Task The_readiness_of_each_node_is_shown()
+    {
+        (await Lab.QuorateAsync("resource", "set", "backup", "backupd", "verify=test $(uname -n) != n2")).MustSucceed();
+        await using Tab tab = await fixture.SignInAsync();
+
+        await tab.FollowAsync("Doctor");
+        await tab.ExpectAsync("#standbys [data-service='service:backup'] [data-node=n2]", "failed");
+        await tab.ExpectAsync("#standbys [data-service='service:backup'] [data-node=n3]", "ready");
+        await tab.ExpectAsync("#standbys [data-service='service:web'] [data-node=n1]", "owner");
+        await tab.CheckLayoutAsync("readiness");
+        await tab.FollowAsync("backup", "#standbys");
+        await tab.ExpectAsync("#standbys", "n2: its verify command exits with status 1");
+
+        (await Lab.QuorateAsync("resource", "set", "backup", "backupd", "--unset", "verify")).MustSucceed();
+        await tab.FollowAsync("Examine now");
+        await tab.ExpectAsync("#standbys [data-service='service:backup'] [data-node=n2]", "ready");
+    }
+
+    [Fact]
     public async Task A_ban_moves_a_service_until_it_is_lifted_or_expires()
     {
         await using Tab tab = await fixture.SignInAsync();

@@ -26,6 +26,9 @@ public sealed class When_a_running_service_is_edited(When_a_running_service_is_e
         ProcessRun why = await Lab.QuorateAsync("why", "store");
         (await Lab.QuorateAsync("resource", "set", "store", "export", $"file={story.PathOf("export")}")).MustSucceed();
         await UntilAsync("store", service => service.Flags.Count == 0 && Record("store").Contains("start export"));
+        ProcessRun verified = (await Lab.QuorateAsync("resource", "set", "store", "export", "verify=true", "--json")).MustSucceed();
+        int version = JsonSerializer.Deserialize<JsonElement>(verified.Output).GetProperty("version").GetInt32();
+        await UntilAsync("store", service => service.Reason.EndsWith($"version {version}", StringComparison.Ordinal));
 
         Assert.Equal(1, refused.ExitCode);
         Assert.Matches("(?s)Q1090.*n1, n2, n3.*exprot does not exist.*--force", refused.Error);

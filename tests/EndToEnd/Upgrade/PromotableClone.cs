@@ -89,7 +89,8 @@ internal sealed class PromotableClone(Lab lab)
                 """, StringComparison.Ordinal);
         using HttpClient client = new();
         using StringContent body = new(text, Encoding.UTF8, "application/xml");
-        using HttpResponseMessage response = await client.PostAsync(new Uri($"{lab.AddressOf("scheduler1")}/api/config"), body);
+        using HttpResponseMessage response =
+            await client.PostAsync(new Uri($"{lab.AddressOf("scheduler1")}/api/config?isForced=true"), body);
         Assert.True(response.StatusCode == HttpStatusCode.OK, await response.Content.ReadAsStringAsync());
     }
 }

@@ -76,7 +76,7 @@ class Cluster:
 
     def configure(self, services: str, fencing: str | None = "power") -> None:
         self.server.write("/root/next.conf", self.configuration(self.status()["configurationVersion"] + 1, services, fencing))
-        self.server.run("quorate config apply /root/next.conf", seconds=self.wait_seconds)
+        self.server.run("quorate config apply /root/next.conf --force", seconds=self.wait_seconds)
 
     def status(self) -> Any:
         output = self.server.run("quorate status --json || true")

@@ -22,7 +22,9 @@ public sealed class When_an_observer_reads_everything(ApisUnderTokens apis) : IC
         http.DefaultRequestHeaders.Authorization = new("Bearer", apis.TokenOf(ApiRole.Operator));
         foreach (int version in new[] { 2, 3 })
         {
-            using HttpResponseMessage applied = await http.PostAsJsonAsync("/api/config", new { text = Configuration(version) });
+            (await http.PostAsJsonAsync("/api/config", new { text = Configuration(version) })).Dispose();
+            using HttpResponseMessage applied =
+                await http.PostAsJsonAsync("/api/config", new { text = Configuration(version), isForced = true });
             Assert.True(applied.IsSuccessStatusCode, await applied.Content.ReadAsStringAsync());
         }
         Assert.Contains(Secret, await http.GetStringAsync(Pages[^1]), StringComparison.Ordinal);

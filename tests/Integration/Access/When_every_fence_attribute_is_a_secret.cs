@@ -60,8 +60,9 @@ public sealed class When_every_fence_attribute_is_a_secret(BrokerWithUsers broke
         ConcurrentQueue<string> received = await SubscribeAsync(bus);
 
         await SendBrokenFilesAsync(writer);
-        (await writer.PostAsJsonAsync("/api/config", new { text = Configuration(2) })).EnsureSuccessStatusCode().Dispose();
-        (await writer.PostAsJsonAsync("/api/config", new { text = Configuration(3) })).EnsureSuccessStatusCode().Dispose();
+        (await writer.PostAsJsonAsync("/api/config", new { text = Configuration(2) })).Dispose();
+        (await writer.PostAsJsonAsync("/api/config?isForced=true", new { text = Configuration(2) })).EnsureSuccessStatusCode().Dispose();
+        (await writer.PostAsJsonAsync("/api/config?isForced=true", new { text = Configuration(3) })).EnsureSuccessStatusCode().Dispose();
         await UntilAsync(reader, "nodes", $"on failed (exit status 1: {Printed}");
         await UntilAsync(reader, "status", $"status failed (exit status 1: {Printed}");
         await cluster.PostAsync("/api/nodes/n1/fence");

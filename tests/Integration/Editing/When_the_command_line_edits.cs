@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using Quorate.Contracts;
 using Quorate.Tests.Integration.Cli;
 using Quorate.Tests.Integration.Engines;
@@ -83,6 +84,56 @@ public sealed class When_the_command_line_edits() : A_scheduler(null)
         await ExpectAsync(1, "concurrent change", "service remove web --if-version 3");
         await ExpectAsync(1, "no earlier version", "config rollback");
         await ExpectAsync(0, "Applied version 2", "service set web recovry=relocate --force");
+    }
+
+    [Fact]
+    public async Task The_API_refuses_what_a_command_refuses()
+    {
+        await StartAsync(Web);
+        string text = Configurations.Text(2, Web, "<service name='shop' recovry='relocate'/>");
+
+        using HttpResponseMessage refused = await Cluster.First.Http.PostAsJsonAsync("/api/config", new { text });
+        using HttpResponseMessage forced = await Cluster.First.Http.PostAsJsonAsync("/api/config", new { text, isForced = true });
+
+        Assert.Contains("new warnings", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal((false, true), (refused.IsSuccessStatusCode, forced.IsSuccessStatusCode));
+        await ExpectAsync(0, "Applied version 3", "service add other");
+    }
+
+    [Fact]
+    public async Task One_version_is_compared_and_reverted()
+    {
+        await StartAsync(Web);
+        await ExpectAsync(0, "Applied version 2", "service add shop");
+        await ExpectAsync(0, "Applied version 3", "service add mail");
+        await ExpectAsync(0, "Applied version 4", "service set mail recovery=relocate");
+
+        await ExpectAsync(1, "service:shop", "config diff 1 2");
+        await ExpectAsync(3, "no version 9", "config diff 1 9");
+        await ExpectAsync(1, "a later version has changed <service> \"mail\"", "config revert 3");
+        await ExpectAsync(0, "Applied version 5", "config revert 2");
+
+        Assert.Matches("(?s)^(?!.*shop).*keep.*mail.*relocate", (await Cluster.First.ConfigurationAsync()).Text);
+    }
+
+    [Theory]
+    [InlineData("n", 1)]
+    [InlineData("y", 2)]
+    public async Task A_terminal_is_asked_before_a_service_stops(string reply, int version)
+    {
+        await StartAsync(Web);
+        await Cluster.FormAsync();
+        await Cluster.UntilAsync("web", ServiceState.Started, "n1");
+        string file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, Configurations.Text(2, ""));
+
+        CommandEnd end = await CommandProcess.RunProgramAsync(
+            "sh", new() { ["QUORATE_API"] = $"{Cluster.First.Http.BaseAddress}" },
+            "-c", $"echo {reply} | script -qec \"'{Programs.Client}' config apply {file}\" /dev/null");
+        File.Delete(file);
+
+        Assert.Contains("service:web on n1: stops", end.Output, StringComparison.Ordinal);
+        Assert.Equal(version, (await Cluster.First.ConfigurationAsync()).Version);
     }
 
     [Fact]

@@ -11,7 +11,8 @@ public sealed class When_a_configuration_change_is_an_event() : A_scheduler(null
     {
         await StartAsync("""<service name="web"/>""");
 
-        await Cluster.First.ApplyAsync(Configurations.Text(2, """<service name="web" typo="1"/>"""), "good");
+        await Cluster.First.ApplyJsonAsync(
+            new { text = Configurations.Text(2, """<service name="web" typo="1"/>"""), requestId = "good", isForced = true });
         await Cluster.First.ApplyAsync("<cluster", "bad");
         List<EventView> events = await Cluster.First.Http.GetFromJsonAsync<List<EventView>>("/api/events", JsonSerializerOptions.Web) ?? [];
 

@@ -54,7 +54,7 @@ public sealed class When_a_configuration_has_unknown_names() : A_scheduler(null)
         text = $"\n\n<?xml version='1.0' encoding='windows-1252'?>{text[text.IndexOf("<cluster", StringComparison.Ordinal)..]}";
         using ByteArrayContent body = new(CodePagesEncodingProvider.Instance.GetEncoding(1252)!.GetBytes(text));
 
-        Reply reply = await Reply.ReadAsync(await Cluster.First.Http.PostAsync("/api/config", body));
+        Reply reply = await Reply.ReadAsync(await Cluster.First.Http.PostAsync("/api/config?isForced=true", body));
 
         Assert.Equal(HttpStatusCode.OK, reply.Status);
         Assert.Equal(60, reply.Reasons.Count(reason => reason.Contains("Q1062: <service> \"€", StringComparison.Ordinal)));

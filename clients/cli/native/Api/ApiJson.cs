@@ -28,6 +28,7 @@ namespace Quorate.Cli.Api;
 [JsonSerializable(typeof(ServiceResourcesView))]
 [JsonSerializable(typeof(ServiceLogsView))]
 [JsonSerializable(typeof(DoctorView))]
+[JsonSerializable(typeof(ComparisonView))]
 [JsonSerializable(typeof(NodeReadiness))]
 [JsonSerializable(typeof(RollView))]
 [JsonSerializable(typeof(AlertTargetRequest))]

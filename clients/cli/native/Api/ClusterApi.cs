@@ -167,6 +167,10 @@ internal sealed class ClusterApi : IDisposable
     public Task<DoctorView> GetDoctorAsync(CancellationToken cancellation) =>
         RequestAsync(HttpMethod.Get, "api/doctor", null, ApiJson.Default.DoctorView, cancellation);
 
+    public Task<ComparisonView?> CompareAsync(string? service, CancellationToken cancellation) => FindAsync(_client.Transport.RequestAsync(
+        HttpMethod.Get, ApiPath.Of("api/differences", ("service", service)), null, ApiJson.Default.ComparisonView,
+        LongTimeout, cancellation));
+
     public Task<QueuesView> GetQueuesAsync(CancellationToken cancellation) =>
         RequestAsync(HttpMethod.Get, "api/queues", null, ApiJson.Default.QueuesView, cancellation);
 

@@ -24,6 +24,9 @@ internal static class ServiceCommands
         Description = "For a clone: restart each instance when the previous one works, and switch over before that of the primary.",
     };
 
+    private static readonly Option<bool> Force =
+        new("--force") { Description = "Accept a node on which the service's verification fails." };
+
     private static readonly Option<bool> Hold = new("--hold") { Description = "The default." };
 
     /// <summary>Rule S11: the only word that frees a service whose stop was never proven, beside a proof.</summary>
@@ -62,6 +65,7 @@ internal static class ServiceCommands
                 Node = description.TakesNode ? node.Value(parsed) : confirmed,
                 Resource = resource,
                 Seconds = takesSeconds ? parsed.GetValue(Duration) : null,
+                IsForced = verb == "relocate" && parsed.GetValue(Force) ? true : null,
                 RequestId = waiting.RequestId(parsed),
             };
             TimeSpan? wait = waiting.Wait(parsed, awaitsChecks: flag == Rolling.Name);
@@ -79,11 +83,12 @@ internal static class ServiceCommands
         return command;
     }
 
-    /// <summary>The options that select another command of the catalogue.</summary>
+    /// <summary>The options of single commands. Most select another command of the catalogue.</summary>
     private static Option[] VariantsOf(string verb) => verb switch
     {
         "disable" => [ConfirmStoppedOn],
         "stop" => [Hold],
+        "relocate" => [Force],
         "restart" => [Rolling, Resource],
         _ => [],
     };

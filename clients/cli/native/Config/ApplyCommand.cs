@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
+using Quorate.Cli.Editing;
 using Quorate.Cli.Files;
 using Quorate.Cli.Validate;
 using Quorate.Contracts;
@@ -36,7 +37,9 @@ internal sealed class ApplyCommand
     private readonly Option<string?> _requestId =
         new("--request-id") { Description = "Idempotency key: a repeated request with the same key runs only once.", HelpName = "ID" };
 
-    private readonly Option<bool> _force = Flag("--force", "Do not check added and changed resources on the nodes.");
+    private readonly Option<bool> _force =
+        Flag("--force", "Accept new warnings, and do not check added and changed resources on the nodes.");
+    private readonly Option<bool> _yes = Confirmation.Option();
     private readonly Option<bool> _json = JsonOutput.Option();
 
     public static Command Create()
@@ -45,7 +48,7 @@ internal sealed class ApplyCommand
         Command command = new("apply", "Validate and apply a cluster.conf. Services may restart or move; check with --dry-run.")
         {
             apply._file, apply._autoVersion, apply._ifVersion, apply._dryRun, apply._strict, apply._wait, apply._requestId, apply._force,
-            apply._json,
+            apply._yes, apply._json,
         };
         OptionNumber.Limit(apply._wait, 1, WaitSecondsMax, "seconds");
         command.SetAction(apply.RunAsync);
@@ -94,6 +97,13 @@ internal sealed class ApplyCommand
         ApplyConfiguration command = CommandOf(parsed, text);
         int? wait = report.IsDryRun ? null : parsed.GetValue(_wait);
         bool listsDifferences = isJson || report.IsDryRun;
+        bool confirms = !listsDifferences && !parsed.GetValue(_yes) && command.IsForced != true && Confirmation.IsPossible;
+        if (confirms && await requests.PreviewAsync(text) is { Refusal: null, ForceReason: null } preview
+            && !await Confirmation.AllowsAsync(preview.Simulation, cancellation))
+        {
+            return report.Print(Refusal(Confirmation.Declined));
+        }
+
         ApplyRequests.Baseline? baseline = listsDifferences ? await requests.SimulateAsync(text) : null;
         CommandReply reply = await api.ApplyConfigurationAsync(command, cancellation);
         if (reply.Result != ResultCode.Success)

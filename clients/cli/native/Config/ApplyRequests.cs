@@ -1,4 +1,5 @@
 using Quorate.Cli.Api;
+using Quorate.Cli.Editing;
 using Quorate.Contracts.Views;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
@@ -14,6 +15,9 @@ internal sealed class ApplyRequests(ClusterApi api, CancellationToken cancellati
         ConfigurationView active = await GetAsync(version: null);
         return new Baseline(active, (await api.SimulateAsync(new SimulationRequest { Configuration = text }, cancellation)).View);
     }
+
+    public async Task<ConfigurationPreview> PreviewAsync(string text) =>
+        await PreviewRequest.SendAsync(api, text, (await GetAsync(version: null)).Version, cancellation);
 
     /// <summary>The differences from the version that was replaced. The simulation is void if another change came first.</summary>
     public async Task<ApplyReport.Comparison?> CompareAsync(Baseline baseline, int? oldVersion, ClusterConfiguration after)

@@ -18,10 +18,10 @@ internal static class ConfigCommand
     private const int Unreadable = 3;
 
     /// <summary>Makes the command with its subcommands.</summary>
-    public static Command Create() => new("config", "Show, edit, compare, apply or roll back the configuration.")
+    public static Command Create() => new("config", "Show, edit, compare, apply or undo changes of the configuration.")
     {
         ApplyCommand.Create(), LiveConfiguration.Show(), LiveConfiguration.History(), Diff(), EditorCommand.Create(),
-        RollbackCommand.Create(),
+        RollbackCommand.Create(), RevertCommand.Create(),
     };
 
     /// <summary>Compares two files and prints what lies between them.</summary>
@@ -45,9 +45,9 @@ internal static class ConfigCommand
 
     private static Command Diff()
     {
-        Argument<string[]> files = new("FILE")
+        Argument<string[]> files = new("FILE|VERSION")
         {
-            Description = "A cluster.conf to compare with the active configuration, or two files: the old, then the new.",
+            Description = "A cluster.conf or stored version to compare with the active configuration, or two: the old, then the new.",
             Arity = new ArgumentArity(1, 2),
         };
         Option<bool> json = new("--json") { Description = "Print the differences as JSON." };
@@ -60,19 +60,23 @@ internal static class ConfigCommand
         diff.SetAction(async (parsed, cancellation) =>
         {
             await using StreamWriter output = new(Console.OpenStandardOutput());
-            return parsed.GetRequiredValue(files) is [var old, var present]
-                ? Diff(old, present, parsed.GetValue(json), output, Console.Error)
-                : await DiffWithLiveAsync(parsed.GetRequiredValue(files)[0], parsed.GetValue(json), output, cancellation);
+            (string[] sources, bool asJson) = (parsed.GetRequiredValue(files), parsed.GetValue(json));
+            if (sources is not [var old, var present])
+            {
+                return await DiffWithLiveAsync(sources[0], asJson, output, cancellation);
+            }
+
+            return !sources.Any(source => VersionIn(source) is not null) ? Diff(old, present, asJson, output, Console.Error)
+                : (await LoadAsync(old, cancellation), await LoadAsync(present, cancellation)) is ({ } before, { } after)
+                    ? Print(before.Configuration, after.Configuration, null, asJson, output) : Unreadable;
         });
         return diff;
     }
 
     private static async Task<int> DiffWithLiveAsync(string file, bool asJson, TextWriter output, CancellationToken cancellation)
     {
-        if (ConfigurationFile.ReadText(file, Console.Error) is not { } edited
-            || ConfigurationFile.Usable(file, edited, ResourceTypeCatalog.BuiltIn, Console.Error) is not { } after)
+        if (await LoadAsync(file, cancellation) is not var (edited, after))
         {
-            Console.Error.WriteLine($"quorate: cannot load {file}; nothing to compare");
             return Unreadable;
         }
 
@@ -86,7 +90,7 @@ internal static class ConfigCommand
         }
 
         ConfigurationPreview preview = await PreviewRequest.SendAsync(api, edited, live.Version, cancellation);
-        foreach (ConfigProblem finding in PreviewRequest.NodeFindings(preview))
+        foreach (ConfigProblem finding in PreviewRequest.NewFindings(preview))
         {
             Console.Error.WriteLine(ConfigurationFile.Format(file, finding));
         }
@@ -97,6 +101,35 @@ internal static class ConfigCommand
         }
 
         return Print(before, after, preview.Simulation, asJson, output);
+    }
+
+    /// <summary>A file whose name is a number takes precedence.</summary>
+    private static int? VersionIn(string source) =>
+        source.All(char.IsAsciiDigit) && int.TryParse(source, out int version) && version > 0 && !File.Exists(source) ? version : null;
+
+    private static async Task<(string Text, ClusterConfiguration Configuration)?> LoadAsync(string source, CancellationToken cancellation)
+    {
+        if (VersionIn(source) is { } version)
+        {
+            using ClusterApi api = ClusterApi.FromEnvironment();
+            if (await api.GetConfigurationAsync(version, cancellation) is { Text: { } stored }
+                && ClusterConfigurationReader.Read(stored, ResourceTypeCatalog.BuiltIn).Configuration is { } read)
+            {
+                return (stored, read);
+            }
+
+            Console.Error.WriteLine($"quorate: there is no version {version}; see quorate config history");
+            return null;
+        }
+
+        if (ConfigurationFile.ReadText(source, Console.Error) is { } text
+            && ConfigurationFile.Usable(source, text, ResourceTypeCatalog.BuiltIn, Console.Error) is { } configuration)
+        {
+            return (text, configuration);
+        }
+
+        Console.Error.WriteLine($"quorate: cannot load {source}; nothing to compare");
+        return null;
     }
 
     private static ClusterConfiguration? Read(string file, TextWriter error)

@@ -11,6 +11,8 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
     private readonly Argument<string[]> _values = new("NAME=VALUE") { Description = "Attributes; see `quorate agents describe TYPE`." };
     private readonly Option<string[]> _unset = new("--unset") { Description = "Remove an attribute. Can be repeated.", HelpName = "NAME" };
 
+    private Option<bool>? _yes;
+
     /// <summary>Runs after an edit of the text has been applied. The session has the text from before it.</summary>
     public Func<ParseResult, EditSession, CancellationToken, Task>? AfterApply { get; set; }
 
@@ -24,6 +26,13 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
             Add(_unset);
         }
 
+        return this;
+    }
+
+    /// <summary>For a command whose words do not show which services it stops.</summary>
+    public EditCommand Confirms()
+    {
+        Add(_yes = Confirmation.Option());
         return this;
     }
 
@@ -74,6 +83,7 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
                 IsDryRun = parsed.GetValue(dryRun),
                 IsForced = acceptsWarnings || parsed.GetValue(force),
                 IsJson = parsed.GetValue(json),
+                Confirms = _yes is not null && !parsed.GetValue(_yes) && !parsed.GetValue(force),
             };
             return parsed.GetValue(version) is { } expected && expected != active.Version
                 ? session.Refuse($"concurrent change: version {active.Version} is active, not {expected}", Contracts.ResultCode.Again)

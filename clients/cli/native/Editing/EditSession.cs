@@ -1,8 +1,6 @@
 using System.Text.Json;
-using Quorate.Cli.Agents;
 using Quorate.Cli.Api;
 using Quorate.Cli.Files;
-using Quorate.Cli.Validate;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
@@ -21,6 +19,9 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
     public bool IsForced { get; init; }
 
     public bool IsJson { get; init; }
+
+    /// <summary>True to ask at a terminal before running services stop.</summary>
+    public bool Confirms { get; init; }
 
     /// <summary>The file that the operator edits; null if line numbers would refer to a text that nobody sees.</summary>
     public string? EditedFile { get; init; }
@@ -49,16 +50,16 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
 
         ConfigurationResult before = ClusterConfigurationReader.Read(Text, ResourceTypeCatalog.BuiltIn);
         ConfigurationResult after = ClusterConfigurationReader.Read(edited, ResourceTypeCatalog.BuiltIn);
-        if (await CheckAsync(before, after, cancellation) is { } refusal)
+        ConfigurationPreview preview = await PreviewRequest.SendAsync(Api, edited, Version, cancellation);
+        foreach (string warning in await DeviceWarnings.FindAsync(Api, before.Configuration, after.Configuration, cancellation))
         {
-            return Refuse(refusal);
+            Console.Error.WriteLine(EditText.Join([$"warning: {warning}"]));
         }
 
-        ConfigurationPreview preview = await PreviewRequest.SendAsync(Api, edited, Version, cancellation);
-        await PrintAsync(PreviewRequest.NodeFindings(preview));
-        if (!IsForced && preview.ForceReason is { } doubt && await FindRefusalAsync(preview, doubt) is { } unconfirmed)
+        await PrintAsync(PreviewRequest.NewFindings(preview));
+        if (await FindRefusalAsync(preview, cancellation) is { } refusal)
         {
-            return Refuse(unconfirmed);
+            return Refuse(refusal);
         }
 
         string[] changes = (before.Configuration, after.Configuration) is ({ } old, { } next)
@@ -91,52 +92,22 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
     }
 
     /// <summary>The cluster stops the copies of a unit if the operator agrees. Any other objection needs <c>--force</c>.</summary>
-    private async Task<string?> FindRefusalAsync(ConfigurationPreview preview, string objection)
+    private async Task<string?> FindRefusalAsync(ConfigurationPreview preview, CancellationToken cancellation)
     {
-        if (!preview.Findings.Any(finding => finding.Code == ProblemCode.UnitHasCopies && finding.Text == objection))
+        string? objection = IsForced ? null : preview.ForceReason;
+        bool canAsk = !IsJson && Confirmation.IsPossible;
+        return preview.Findings switch
         {
-            return $"{objection}; correct it, or use --force";
-        }
-
-        if (IsDryRun || IsJson || Console.IsInputRedirected || Console.IsErrorRedirected)
-        {
-            return IsDryRun ? null : $"{objection}; confirm that with --force";
-        }
-
-        await Console.Error.WriteAsync("Stop these copies? [y/N] ");
-        return Console.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES" ? null : "the copies keep running";
-    }
-
-    /// <summary>Prints the new findings, and returns a refusal or null.</summary>
-    private async Task<string?> CheckAsync(ConfigurationResult before, ConfigurationResult after, CancellationToken cancellation)
-    {
-        List<AgentView> agents = [];
-        bool isAgentMissing = false;
-        foreach (string name in EditFindings.ChangedAgents(before, after))
-        {
-            AgentsView found = await AgentLookup.FindAsync(Api, name, cancellation);
-            agents.AddRange(found.Agents);
-            isAgentMissing |= found is { Agents: [], Nodes.Count: > 0 };
-            if (AgentLookup.Warning(name, found) is { } warning)
-            {
-                Console.Error.WriteLine($"warning: {warning}");
-            }
-        }
-
-        foreach (string warning in await DeviceWarnings.FindAsync(Api, before.Configuration, after.Configuration, cancellation))
-        {
-            Console.Error.WriteLine(EditText.Join([$"warning: {warning}"]));
-        }
-
-        ConfigProblem[] findings =
-        [
-            .. EditFindings.Between(before, after, agents),
-            .. await new InstalledAgents().CheckNewDevicesAsync(before, after, cancellation),
-        ];
-        await PrintAsync(findings);
-        return findings.Any(finding => finding.Severity == ConfigSeverity.Error) ? "the new configuration has errors"
-            : IsForced || (!isAgentMissing && findings.All(EditFindings.IsAdvice)) ? null
-            : "the change causes new warnings; correct it, or use --force";
+            var findings when findings.Any(finding => finding.Severity == "error") => "the new configuration has errors",
+            var findings when objection is not null
+                && !findings.Any(finding => finding.Code == ProblemCode.UnitHasCopies && finding.Text == objection) =>
+                $"{objection}; correct it, or use --force",
+            _ when IsDryRun => null,
+            _ when objection is not null && !canAsk => $"{objection}; confirm that with --force",
+            _ when objection is not null && !await Confirmation.AskAsync("Stop these copies?", cancellation) => "the copies keep running",
+            _ when Confirms && canAsk && !await Confirmation.AllowsAsync(preview.Simulation, cancellation) => Confirmation.Declined,
+            _ => null,
+        };
     }
 
     private async Task PrintAsync(IEnumerable<ConfigProblem> findings)

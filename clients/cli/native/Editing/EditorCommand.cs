@@ -11,7 +11,7 @@ internal static class EditorCommand
     private static readonly string[] Variables = ["VISUAL", "EDITOR"];
 
     public static Command Create() => new EditCommand("edit", "Edit the active configuration in $VISUAL or $EDITOR, and apply it.")
-        .Runs(async (_, session, cancellation) =>
+        .Confirms().Runs(async (_, session, cancellation) =>
         {
             try
             {

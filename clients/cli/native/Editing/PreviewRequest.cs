@@ -16,9 +16,10 @@ internal static class PreviewRequest
         return api.RequestAsync(HttpMethod.Post, "api/config/preview", request, EditingJson.Default.ConfigurationPreview, cancellation);
     }
 
-    /// <summary>The findings that came from the nodes. The client finds all others itself.</summary>
-    public static IEnumerable<ConfigProblem> NodeFindings(ConfigurationPreview preview) =>
+    /// <summary>The errors, and the warnings that the edit introduces.</summary>
+    public static IEnumerable<ConfigProblem> NewFindings(ConfigurationPreview preview) =>
         from finding in preview.Findings
-        where finding.Code is ProblemCode.ResourceNotInstalled or ProblemCode.ResourceNotChecked or ProblemCode.UnitHasCopies
-        select new ConfigProblem(ConfigSeverity.Warning, finding.Code, finding.Line, finding.Text);
+        where finding.IsNew || finding.Severity == "error"
+        select new ConfigProblem(
+            finding.Severity == "error" ? ConfigSeverity.Error : ConfigSeverity.Warning, finding.Code, finding.Line, finding.Text);
 }

@@ -13,7 +13,7 @@ internal static class RollbackCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         EditCommand command = new("rollback", "Apply an earlier configuration as a new version.", acceptsWarnings: true) { version };
-        return command.Runs(async (parsed, session, cancellation) =>
+        return command.Confirms().Runs(async (parsed, session, cancellation) =>
         {
             int? wanted = parsed.GetValue(version)
                 ?? (await session.Api.GetConfigurationsAsync(cancellation)).FirstOrDefault(old => old.Version < session.Version)?.Version;

@@ -15,7 +15,7 @@ internal sealed record CommandGroup(string Title, params string[] Examples)
             "service add web --address 192.0.2.100 --unit nginx --check http://192.0.2.100/",
             "service add shop --address 192.0.2.101 --compose /srv/shop",
             "service list", "service set web recovery=relocate", "service remove web",
-            "status", "status web", "doctor", "drill web", "drill --fence beta", "demo"),
+            "status", "status web", "doctor", "diff web", "drill web", "drill --fence beta", "demo"),
         new("Start, stop and move services",
             // A relocation is the first example, which the overview shows.
             [.. ExamplesIn(HelpGroup.Control).OrderBy(line => !line.StartsWith("relocate ", StringComparison.Ordinal)),
@@ -30,6 +30,7 @@ internal sealed record CommandGroup(string Title, params string[] Examples)
             "device add power-beta fence_ipmilan ip=198.51.100.12 username=admin password=secret --nodes beta",
             "device set power-beta delay=5", "device remove power-beta", "device list", "device test",
             "config show", "config edit", "config diff cluster.conf", "config apply cluster.conf --wait 300", "config history",
+            "config diff 6 7", "config revert 7",
             "config rollback", "attributes", "attributes set beta rack 2", "attributes delete beta rack",
             "agents list", "agents describe ip", "validate cluster.conf", "simulate --down alpha", "timing cluster.conf",
             "import pacemaker cib.xml"),

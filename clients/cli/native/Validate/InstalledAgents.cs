@@ -9,20 +9,10 @@ namespace Quorate.Cli.Validate;
 internal sealed class InstalledAgents(string ocfRoot = "/usr/lib/ocf", string fenceDirectory = "/usr/sbin")
 {
     /// <summary>Returns a warning for each unknown option. An agent that is absent or lists no parameters is skipped.</summary>
-    public Task<IReadOnlyList<ConfigProblem>> CheckAsync(ConfigurationResult read, CancellationToken cancellation) =>
-        CheckAsync(read.AgentOptions, cancellation);
-
-    /// <summary>Checks only the options that an edit adds to fence devices.</summary>
-    public Task<IReadOnlyList<ConfigProblem>> CheckNewDevicesAsync(
-        ConfigurationResult before, ConfigurationResult after, CancellationToken cancellation) => CheckAsync(
-        after.AgentOptions.Where(option => option.IsOfFenceAgent)
-            .ExceptBy(before.AgentOptions.Select(old => (old.Agent, old.Name)), option => (option.Agent, option.Name)),
-        cancellation);
-
-    private async Task<IReadOnlyList<ConfigProblem>> CheckAsync(IEnumerable<AgentOption> all, CancellationToken cancellation)
+    public async Task<IReadOnlyList<ConfigProblem>> CheckAsync(ConfigurationResult read, CancellationToken cancellation)
     {
         List<ConfigProblem> problems = [];
-        foreach (var options in all.GroupBy(option => (option.Agent, option.IsOfFenceAgent)))
+        foreach (var options in read.AgentOptions.GroupBy(option => (option.Agent, option.IsOfFenceAgent)))
         {
             (string agent, bool isFenceAgent) = options.Key;
             string[] arguments = isFenceAgent ? ["-o", "metadata"] : ["meta-data"];

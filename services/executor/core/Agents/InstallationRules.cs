@@ -17,9 +17,14 @@ public static class InstallationRules
 
     /// <summary>The services whose failover domain permits the node.</summary>
     public static IEnumerable<ServiceDefinition> EligibleOn(ClusterConfiguration configuration, NodeName node) =>
-        configuration.Services.Where(service =>
-            configuration.FailoverDomains.GetValueOrDefault(service.Domain ?? "") is not { IsRestricted: true } domain
-            || domain.Members.Any(member => member.Node == node));
+        configuration.Services.Where(service => IsEligible(configuration, service, node));
+
+    internal static bool IsEligible(ClusterConfiguration configuration, ServiceDefinition service, NodeName node) =>
+        configuration.FailoverDomains.GetValueOrDefault(service.Domain ?? "") is not { IsRestricted: true } domain
+        || domain.Members.Any(member => member.Node == node);
+
+    internal static string? MountPointOf(ResourceNode node) => node.Attributes.GetValueOrDefault("mountpoint")
+        ?? (AgentCall.For(node)?.Type == "Filesystem" ? node.Attributes.GetValueOrDefault("directory") : null);
 
     /// <summary>Agents that do not implement validate-all return 1, 2 or 3.</summary>
     internal static bool Passes(AgentResult result) =>
@@ -46,9 +51,7 @@ public static class InstallationRules
             : AgentOutput.Of(result, secrets).LastLine;
 
         // A file on the service's own storage is expected to be missing wherever the service does not run.
-        bool isOnStorage = ResourceOrder.Start(service.Tree)
-            .Select(node => node.Attributes.GetValueOrDefault("mountpoint")
-                ?? (AgentCall.For(node)?.Type == "Filesystem" ? node.Attributes.GetValueOrDefault("directory") : null))
+        bool isOnStorage = ResourceOrder.Start(service.Tree).Select(MountPointOf)
             .Any(mount => mount is { Length: > 1 } && reason.Split(' ', '"', '\'', '[', ']', ',', '=', '!')
                 .Any(word => $"{word}/".StartsWith($"{mount.TrimEnd('/')}/", StringComparison.Ordinal)));
         if (isOnStorage && !isLocalData)

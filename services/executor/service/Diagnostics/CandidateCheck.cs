@@ -2,7 +2,9 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Core.Standbys;
 using Quorate.Executor.Core.Units;
+using Quorate.Executor.Service.Standbys;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 
@@ -45,10 +47,14 @@ internal static class CandidateCheck
         Task<(StrayCopy[] Copies, int Unchecked)> search = strays.RunAsync(
             read with { Services = read.Services.RemoveAll(service => !reserving.Contains(service.Name) && !added.Contains(service.Name)) },
             timeout.Token);
+        HashSet<(ServiceName, string)> changed = [.. checks.Select(check => (check.Service.Name, check.Run.Resource))];
+        Task<InstallationProblem[]> local = LocalDataCheck.RunAsync(new(
+            read, StandbyResource.On(read, greeting.Node).Where(one => changed.Contains((one.Service.Name, one.Node.Label))),
+            timeout.Token));
         response = await InstallationChecks.AddAsync(
             response, checks, ParallelChecksMax, async (check, token) => UnitOverlap.Review(read, check, await run(check, token)),
             timeout.Token, cancellation);
-        return response with { Strays = (await search).Copies };
+        return response with { Strays = (await search).Copies, Problems = [.. response.Problems ?? [], .. await local] };
     }
 
     /// <summary>The rules excuse a file missing below a mount point of the tree, so mounted storage is hidden from them.</summary>

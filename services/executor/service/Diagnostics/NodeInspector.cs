@@ -2,7 +2,9 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Core.Standbys;
 using Quorate.Executor.Service.Sessions;
+using Quorate.Executor.Service.Standbys;
 using Quorate.Hosting.Access;
 using Quorate.Model.Configuration;
 
@@ -22,6 +24,8 @@ internal sealed class NodeInspector(
 
     private readonly Lock _gate = new();
     private readonly List<(string Id, Task Work)> _queries = [];
+    private readonly DependencySurvey _dependencies = new(greeting.Node);
+    private readonly StandbyVerifier _verifier = new(isManaged);
     private readonly ResourceInspection _resources =
         new(greeting.Node, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token));
 
@@ -77,10 +81,11 @@ internal sealed class NodeInspector(
                 response, query, greeting, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token), cancellation);
         }
 
-        return query.ConfigurationDigest is { } digest ? await CheckAsync(response, digest, cancellation) : response;
+        return (query.ConfigurationDigest ?? query.ComparedDigest) is { } digest
+            ? await CheckAsync(response, query, digest, cancellation) : response;
     }
 
-    private async Task<NodeInspection> CheckAsync(NodeInspection response, string digest, CancellationToken cancellation)
+    private async Task<NodeInspection> CheckAsync(NodeInspection response, InspectNode query, string digest, CancellationToken cancellation)
     {
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(ChecksTimeout);
@@ -91,12 +96,31 @@ internal sealed class NodeInspector(
         }
 
         DateTimeOffset? now = parts.TimeOfDay?.GetUtcNow();
+        StandbyScope scope = new(read, StandbyResource.On(read, greeting.Node), timeout.Token);
+        Task<NodeInspection> compared = query.ComparedDigest is null ? Task.FromResult(response) : _dependencies.AddAsync(response, scope);
+        if (query.ConfigurationDigest is null)
+        {
+            return await compared;
+        }
+
+        // systemd serves one request at a time, so this one goes before those of the other checks.
+        Task units = scope.ResourcesAsync();
+        await units.WaitAsync(ChecksTimeout / 5, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Task<ResourceVerification[]?> verified = _verifier.RunAsync(scope);
+        Task<InstallationProblem[]> local = LocalDataCheck.RunAsync(scope);
         Task<BlockedConnection[][]> connections = Task.WhenAll(
             ConnectionCheck.RunAsync(ConnectionCheck.ListFile, cancellation), parts.Quorum.CheckConnectionsAsync(cancellation));
 
         // A unit that was added just now must not be reported as one that starts at boot.
         await parts.Clock.WaitAsync(reserver.ReserveAsync(read, isActive: false, cancellation), ChecksTimeout / 2, cancellation);
         response = await _resources.AddAsync(response with { Clock = now }, read, timeout.Token);
-        return response with { BlockedConnections = [.. (await connections).SelectMany(blocked => blocked)] };
+        return response with
+        {
+            BlockedConnections = [.. (await connections).SelectMany(blocked => blocked)],
+            Problems = [.. response.Problems ?? [], .. await local],
+            Verifications = await verified,
+            Dependencies = (await compared).Dependencies,
+            DependenciesIncomplete = (await compared).DependenciesIncomplete,
+        };
     }
 }

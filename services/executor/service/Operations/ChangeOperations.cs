@@ -189,12 +189,14 @@ internal sealed class ChangeOperations(LocalService service, ActorContext contex
     }
 
     /// <summary>Only agents of rgmanager have <c>reconfig</c>. Any other is started again, which must not harm its resource.</summary>
+    /// <remarks>A script is left alone: only Quorate reads what can change in it, and a start could launch a second daemon.</remarks>
     private static AgentInvocation? RunOf(ResourceOperation step)
     {
         ResourceNode node = step.Node;
         bool isReconfigured = step.Kind == OperationKind.Reconfigure && AgentCall.For(node) is { Class: AgentClass.Rgmanager }
             && node.Actions.Any(action => action.Name == ReconfigureAction);
         return isReconfigured ? InvocationOf.Action(node, ReconfigureAction)
+            : step.Kind == OperationKind.Reconfigure && AgentCall.For(node) is { Class: AgentClass.Lsb } ? null
             : Listed.Has(node, StartAction) ? InvocationOf.Action(node, StartAction)
             : null;
     }

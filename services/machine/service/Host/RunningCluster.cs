@@ -47,7 +47,9 @@ internal sealed class RunningCluster(LocalMachine machine) : IDisposable
         string after = edit(before);
         try
         {
-            return after == before || (await _api.ApplyConfigurationAsync(after, null, machine.Cancellation)).IsSuccess;
+            // A change of the nodes can cause warnings, such as an empty failover domain, and must happen anyway.
+            return after == before
+                || (await _api.ApplyConfigurationAsync(after, new() { IsForced = true }, machine.Cancellation)).IsSuccess;
         }
         catch (CommandFailedException refusal)
         {

@@ -5,6 +5,7 @@ using Quorate.Model.Clones;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Core.Health;
+using Quorate.Scheduler.Core.Standbys;
 using static Quorate.Scheduler.Core.Findings.Severity;
 
 namespace Quorate.Scheduler.Core.Diagnostics;
@@ -31,6 +32,7 @@ public static class Doctor
         IReadOnlyList<FenceDeviceStatus>? devices) => StrayFindings.Of(cluster, nodes)
             .Concat(nodes.SelectMany(StarterFindings.Of))
             .Concat(nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)))
+            .Concat(new StandbyExamination(configuration, cluster, nodes).Findings())
             .Concat(OutageFindings.Of(configuration, nodes))
             .Concat(NetworkFindings.Of(cluster, nodes))
             .Select(finding => finding with { Code = finding.Code ?? finding.Check, Subject = finding.Subject ?? finding.Node?.Value });

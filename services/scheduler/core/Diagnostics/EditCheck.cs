@@ -15,6 +15,7 @@ public sealed class EditCheck
     private readonly ClusterConfiguration _offered;
     private readonly Dictionary<ServiceName, SimulatedServiceView> _outcomes;
     private readonly HashSet<ServiceName> _existing;
+    private readonly HashSet<string?> _units;
     private readonly ILookup<ServiceName, ResourceNode> _changed;
 
     /// <summary>Finds the resources that an edit adds to a service or changes.</summary>
@@ -25,6 +26,7 @@ public sealed class EditCheck
     {
         (_offered, _outcomes) = (offered, outcomes.ToDictionary(outcome => outcome.Name));
         _existing = [.. current.Services.Select(service => service.Name)];
+        _units = [.. current.Resources.Select(resource => resource.Attributes.GetValueOrDefault(AgentCall.SystemdUnitAttribute))];
         _changed = (
             from service in offered.Services
             where !service.IsPlaceholder
@@ -79,9 +81,16 @@ public sealed class EditCheck
         ProblemsIn(responses).Where(found => found.Problem.IsCertain && WouldFail(found.Node, found.Problem))
             .Select(found => $"{found.Problem.Resource} cannot start on {found.Node}, where {found.Problem.Service} would run: "
                 + found.Problem.Reason.TrimEnd('.'))
-            .Concat(UnusableUnits(responses)).Concat(Copies(responses).Select(copies => copies.Text))
+            .Concat(UnusableUnits(responses)).Concat(LocalData(responses)).Concat(Copies(responses).Select(copies => copies.Text))
             .Concat(SecondCopies(responses)).Concat(Stranded())
             .FirstOrDefault();
+
+    /// <summary>Only a new service is refused. One that an edit renames has the same unit as before.</summary>
+    private IEnumerable<string> LocalData(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
+        from found in ProblemsIn(responses)
+        where found.Problem.IsLocalData && !_existing.Contains(found.Problem.Service)
+            && Find(found.Problem)?.Attributes.GetValueOrDefault(AgentCall.SystemdUnitAttribute) is { } unit && !_units.Contains(unit)
+        select $"{found.Problem.Service}: {found.Problem.Reason}";
 
     /// <summary>The running services that the edit leaves without a node. A clone's instances are meant to follow their rules.</summary>
     private IEnumerable<string> Stranded() =>
@@ -108,7 +117,7 @@ public sealed class EditCheck
     /// </summary>
     private IEnumerable<string> UnusableUnits(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
         from found in ProblemsIn(responses)
-        where Find(found.Problem)?.Type.Agent is { Class: AgentClass.Systemd }
+        where !found.Problem.IsLocalData && Find(found.Problem)?.Type.Agent is { Class: AgentClass.Systemd }
         group found.Problem by (found.Problem.Service, found.Problem.Resource) into same
         where same.Count() == responses.Count(asked =>
             asked.Response?.Problems is not null && For(asked.Node).Any(check => check.Service == same.Key.Service))

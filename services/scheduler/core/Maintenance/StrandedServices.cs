@@ -51,6 +51,11 @@ internal static class StrandedServices
                 ? $"{service.Name} is the last running instance of its clone." : null;
         }
 
+        if (isHere && planned.Node is { } target && target != node && service.FailsOn?.Contains(target) == true)
+        {
+            return $"{service.Name} would move to {target}, where its verification fails. Repair that, and run: quorate doctor";
+        }
+
         return planned.Action == "stop"
             ? $"{service.Name} would stop: {string.Join("; ", planned.Reason.TrimEnd('.').Split("; ").Distinct())}. "
                 + "If it may, disable it first."

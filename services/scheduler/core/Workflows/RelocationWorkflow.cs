@@ -3,6 +3,7 @@ using Quorate.Model;
 using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Core.Placement.Forecasts;
 using Quorate.Scheduler.Core.Placement.Rules;
+using Quorate.Scheduler.Core.Standbys;
 using static Quorate.Scheduler.Core.Workflows.ReasonText;
 
 namespace Quorate.Scheduler.Core.Workflows;
@@ -35,6 +36,11 @@ internal static class RelocationWorkflow
             is var (code, reason))
         {
             return CommandRules.Refuse(draft, command, code, reason);
+        }
+
+        if (command.Argument != FailedVerifications.Force && FailedVerifications.RefusalOf(draft.Situation, command.Node) is { } failure)
+        {
+            return CommandRules.Refuse(draft, command, ResultCode.Domain, failure);
         }
 
         if (service.State == ServiceState.Stopped)

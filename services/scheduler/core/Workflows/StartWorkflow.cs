@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Standbys;
 using static Quorate.Scheduler.Core.Workflows.ReasonText;
 
 namespace Quorate.Scheduler.Core.Workflows;
@@ -183,7 +184,11 @@ internal static class StartWorkflow
         bool isBack = draft.Next.Journey is { Intent: Intent.Relocate } journey && journey.Origin == report.Node;
         string how = draft.Next.Pending is { Adopts: true } ? "adopted" : "started";
         draft.Next = draft.Next with { Pending = null, StartFailures = 0, RetryAt = null, StartEndedAt = report.EndedAt };
-        draft.Next = draft.Next with { OwedSearch = null, RanWithout = null, FailedOn = NodeFailures.Without(draft.Next, report.Node) };
+        draft.Next = draft.Next with
+        {
+            OwedSearch = null, RanWithout = null, FailedOn = NodeFailures.Without(draft.Next, report.Node),
+            FailsOn = FailedVerifications.Without(draft.Next, report.Node),
+        };
         ProvenNodes.Note(draft, report);
         draft.Become(ServiceState.Started, isBack ? $"could not move; {how} on {report.Node} again" : $"{how} on {report.Node}");
         PartialServices.Note(draft, report);

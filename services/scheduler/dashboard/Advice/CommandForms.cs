@@ -50,7 +50,7 @@ internal static class CommandForms
         Page("operations", _ => "#/operations"),
         Page("messages", _ => "#/messages"),
         Page("explain NUMBER", given => $"#/messages{Links.Query(("number", given.Other), ("service", given.Service))}"),
-        .. Pages(_ => "#/doctor", "doctor", "simulate", "device test"),
+        .. Pages(_ => "#/doctor", "doctor", "diff SERVICE", "simulate", "device test"),
         Page("arbiter status", _ => "#/database"),
         .. Pages(_ => "#/queues", "queues", "queues show ID", "queues replay ID", "queues drop ID", "queues drop ID --yes"),
         .. Pages(given => Links.Agent(given.Other), "agents list", "agents describe TYPE"),
@@ -71,7 +71,7 @@ internal static class CommandForms
         .. Shell(OnServer, "broker users", "fence NODE --force", "fence ack NODE --start-alone", "database grant", "database revoke"),
         .. Shell(OnMachine, "init", "join", "node refresh", "node resume", "health", "import pacemaker", "report"),
         .. Shell("in a shell on any node", "timing", "rg_test", "demo", "drill", "attributes", "attributes set", "attributes delete"),
-        .. Shell("in a shell on any node", "roll", "node wait", "drain NODE --force", "undrain NODE --return"),
+        .. Shell("in a shell on any node", "roll", "node wait", "drain NODE --force", "undrain NODE --return", "config revert"),
     ];
 
     private static CommandForm Dialog(string words, string command) => new(

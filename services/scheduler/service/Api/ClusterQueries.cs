@@ -224,6 +224,7 @@ internal sealed class ClusterQueries(
             IsDisplaced = record.Checks is { IsDisplaced: true },
             InterruptedRunAt = ServiceFacts.InterruptedRunAt(record),
             HasFailedEverywhere = record is { StartFailures: > 0, State: not (ServiceState.Started or ServiceState.Migrating) },
+            FailsOn = record.FailsOn?.Select(failure => failure.Node).ToArray(),
             RunsTwice = record.Owner is not null && StrayCopies.Describe(record) is not null,
             LacksReplica = record is { NoReplica: not null, Degradation: null, Checks.Result: not CheckResult.Failed },
             IsServing = Serving.ByRecord(record, membership),

@@ -12,7 +12,7 @@ public sealed record CommandRequest(
     /// <summary>Only for drain: true to restart a guest on another node if its migration fails.</summary>
     public bool? AllowsRestart { get; init; }
 
-    /// <summary>Only for fence and drain: true to proceed even if the cluster depends on the node.</summary>
+    /// <summary>Only for fence, drain and relocate: true to proceed although the cluster needs the node, or a verification fails.</summary>
     public bool? IsForced { get; init; }
 
     /// <summary>Only for fence: true to test the devices of a drained node that runs nothing.</summary>

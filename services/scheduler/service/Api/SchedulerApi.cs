@@ -170,7 +170,8 @@ internal static class SchedulerApi
         {
             return ApiInput.BadRequest($"{command} needs a valid {missing}");
         }
-        IServiceCommand message = create(new(CommandIntake.RequestIdOf(body.RequestId), service, node, body.Seconds, body.Resource));
+        IServiceCommand message = create(
+            new(CommandIntake.RequestIdOf(body.RequestId), service, node, body.Seconds, body.Resource) { IsForced = body.IsForced });
         // A whole clone has no route of its own.
         string? location = isClone ? null : $"/api/services/{Uri.EscapeDataString(service.Value)}";
         return await intake.RespondAsync(

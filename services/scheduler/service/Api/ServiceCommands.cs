@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Standbys;
 
 namespace Quorate.Scheduler.Service.Api;
 
@@ -38,7 +39,7 @@ internal static class ServiceCommands
     {
         int? seconds = int.TryParse(argument, CultureInfo.InvariantCulture, out int number) ? number : null;
         return CommandCatalogue.FindOfService(command)?.Create is { } create
-            ? create(new(requestId, service, node, seconds, Resource: argument))
+            ? create(new(requestId, service, node, seconds, argument) { IsForced = argument == FailedVerifications.Force ? true : null })
             : throw new ArgumentOutOfRangeException(nameof(command), command, "not a service command");
     }
 
@@ -51,10 +52,11 @@ internal static class ServiceCommands
 
     public static NodeName? NodeOf(IServiceCommand command) => ServiceArguments.Of(command).Node;
 
-    /// <summary>The seconds of a ban, or the resource to restart.</summary>
+    /// <summary>The seconds of a ban, the resource to restart, or the word that forces a relocation.</summary>
     public static string? ArgumentOf(IServiceCommand command)
     {
         var arguments = ServiceArguments.Of(command);
-        return arguments.Seconds?.ToString(CultureInfo.InvariantCulture) ?? arguments.Resource;
+        return arguments.Seconds?.ToString(CultureInfo.InvariantCulture) ?? arguments.Resource
+            ?? (arguments.IsForced == true ? FailedVerifications.Force : null);
     }
 }

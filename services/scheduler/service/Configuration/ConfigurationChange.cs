@@ -183,7 +183,8 @@ internal sealed class ConfigurationChange(
         }
         if (review?.View.ForceReason is { } doubt)
         {
-            return (ResultCode.Invalid, [$"{doubt}; correct it, or use --force (isForced in the API)", .. nodeFindings], null);
+            string refusal = $"{doubt}; correct it, or use --force (isForced in the API)";
+            return (ResultCode.Invalid, [refusal, .. nodeFindings, .. FindingsOf(read)], null);
         }
         string outcome = ApplyOutcome.Replaced(offered.Version, current.Version, command.DryRun == true);
         SimulationView? future =

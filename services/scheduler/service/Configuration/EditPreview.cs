@@ -15,7 +15,8 @@ namespace Quorate.Scheduler.Service.Configuration;
 /// <summary>Validates an edit, simulates it and has the nodes check its resources. Every preview and every change begins here.</summary>
 /// <remarks>Call it outside a transaction: the responses of the nodes arrive through the database.</remarks>
 internal sealed class EditPreview(
-    UnitOfWorkFactory units, ConfigurationLoader loader, Simulation simulation, ClusterQueries queries, NodeInspections inspections)
+    UnitOfWorkFactory units, ConfigurationLoader loader, Simulation simulation, ClusterQueries queries, NodeInspections inspections,
+    AgentReview agents)
 {
     /// <summary>Below the 10 s for which clients wait for the result of a change.</summary>
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(5);
@@ -25,16 +26,19 @@ internal sealed class EditPreview(
     /// <param name="ct">Ends it.</param>
     public async Task<EditReview> RunAsync(ApplyConfiguration command, CancellationToken ct)
     {
-        (ClusterConfiguration current, string text) = await units.Create().RunAsync(
+        (ClusterConfiguration current, string? stored, string text) = await units.Create().RunAsync(
             async (work, token) =>
             {
                 ClusterConfiguration active = await loader.InForceAsync(work, token);
-                return (active, await ConfigurationChange.NumberedAsync(work, command, active, token));
+                StoredConfiguration? row = await ConfigurationStore.FindAsync(work, active.Digest, token);
+                return (active, row?.Text, await ConfigurationChange.NumberedAsync(work, command, active, token));
             },
             ct);
         ConfigurationResult read = UnusableName.RefuseNew(ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn), current);
-        ConfigurationPreview preview =
-            await units.Create().RunAsync((work, token) => ValidateAsync(work, current, text, command.BaseVersion, read, token), ct);
+        ConfigurationResult before = ClusterConfigurationReader.Read(stored ?? "", ResourceTypeCatalog.BuiltIn);
+        ConfigurationPreview preview = new() { Version = current.Version, Findings = Views(read, EditFindings.Between(before, read, [])) };
+        preview = stored is not null && ConfigurationVersion.IsOnlyDifference(stored, text) ? preview with { IsUnchanged = true }
+            : await units.Create().RunAsync((work, token) => ValidateAsync(work, current, preview, command.BaseVersion, read, token), ct);
         if (preview.Refusal is not null || read.Configuration is not { } offered)
         {
             return new EditReview(preview, current.Digest, []);
@@ -42,28 +46,25 @@ internal sealed class EditPreview(
 
         SimulationView? future = (await simulation.RunAsync(new(null, null, null, null, null), preview.IsUnchanged ? null : read, ct)).View;
         EditCheck check = new(current, offered, future?.Services ?? []);
-        (NodeName, NodeInspection?)[] responses = command.IsForced == true ? [] : await AskAsync(check, text, ct);
-        ConfigProblem[] found = [.. check.Findings(responses)];
+        Task<(NodeName, NodeInspection?)[]> asked = command.IsForced == true ? Task.FromResult<(NodeName, NodeInspection?)[]>([])
+            : AskAsync(check, text, ct);
+        ConfigProblem[] introduced = command.IsForced == true ? [] : await agents.RunAsync(before, read, ct);
+        (NodeName, NodeInspection?)[] responses = await asked;
+        ConfigProblem[] found = [.. check.Findings(responses), .. introduced.Except(read.Diagnostics)];
         preview = preview with
         {
             Simulation = future,
             Operations = [.. (future?.Services ?? []).Where(one => !one.IsUnrelated).SelectMany(one => one.Operations ?? [])],
-            Findings = Views(found.Concat(read.Diagnostics)),
-            ForceReason = check.Objection(responses),
+            Findings = Views(read, found.Union(introduced)),
+            ForceReason = command.IsForced == true ? null : EditFindings.Objection(introduced) ?? check.Objection(responses),
         };
         return new EditReview(preview, current.Digest, found);
     }
 
     private static async Task<ConfigurationPreview> ValidateAsync(
-        UnitOfWork work, ClusterConfiguration current, string text, int? baseVersion, ConfigurationResult read, CancellationToken ct)
+        UnitOfWork work, ClusterConfiguration current, ConfigurationPreview preview, int? baseVersion, ConfigurationResult read,
+        CancellationToken ct)
     {
-        ConfigurationPreview preview = new() { Version = current.Version, Findings = Views(read.Diagnostics) };
-        if (await ConfigurationStore.FindAsync(work, current.Digest, ct) is { } stored
-            && ConfigurationVersion.IsOnlyDifference(stored.Text, text))
-        {
-            return preview with { IsUnchanged = true };
-        }
-
         string? conflict = ConfigurationChange.ConflictOf(baseVersion, current);
         string? refusal = conflict ?? (read.Problems.Any(problem => problem.Severity == ConfigSeverity.Error)
             ? "the configuration has errors"
@@ -73,17 +74,23 @@ internal sealed class EditPreview(
             : preview with { IsConflict = conflict is not null, Refusal = refusal };
     }
 
-    private static ConfigurationFindingView[] Views(IEnumerable<ConfigProblem> problems) =>
-    [
-        .. problems.OrderBy(problem => problem.Severity != ConfigSeverity.Error).Take(ConfigurationChange.FindingsMax)
-            .Select(problem => new ConfigurationFindingView
-            {
-                Line = problem.Line,
-                Severity = problem.Severity.ToString().ToLowerInvariant(),
-                Code = problem.Code,
-                Text = problem.Text,
-            }),
-    ];
+    private static ConfigurationFindingView[] Views(ConfigurationResult read, IEnumerable<ConfigProblem> introduced)
+    {
+        HashSet<ConfigProblem> added = [.. introduced];
+        return
+        [
+            .. added.Union(read.Diagnostics).OrderBy(problem => problem.Severity != ConfigSeverity.Error)
+                .Take(ConfigurationChange.FindingsMax)
+                .Select(problem => new ConfigurationFindingView
+                {
+                    Line = problem.Line,
+                    Severity = problem.Severity.ToString().ToLowerInvariant(),
+                    Code = problem.Code,
+                    Text = problem.Text,
+                    IsNew = added.Contains(problem),
+                }),
+        ];
+    }
 
     private async Task<(NodeName, NodeInspection?)[]> AskAsync(EditCheck check, string text, CancellationToken ct) => await Task.WhenAll(
         from node in (await queries.ClusterAsync(ct)).Nodes

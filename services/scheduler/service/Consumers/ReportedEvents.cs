@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Standbys;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
@@ -14,14 +15,16 @@ internal sealed class ReportedEvents(
 {
     /// <summary>The sender of a report that can change a saga; null for any other message.</summary>
     public static NodeName? SenderOf(object report) =>
-        (report as NodeInventory)?.Node ?? (report as CopiesSearched)?.Node ?? (report as StraysSurveyed)?.Node;
+        (report as NodeInventory)?.Node ?? (report as CopiesSearched)?.Node ?? (report as StraysSurveyed)?.Node
+        ?? (report is NodeInspected { Inspection.Verifications: not null } verified ? verified.Node : null);
 
     public async Task RaiseAsync(ISchedulerTransaction work, IEnumerable<object> messages)
     {
         List<(ServiceName Service, SagaInput Input)> inputs = [];
         foreach (object message in messages)
         {
-            string cause = $"{(message is CopiesSearched ? "search" : "inventory")} of {SenderOf(message)}";
+            string kind = message switch { CopiesSearched => "search", NodeInspected => "examination", _ => "inventory" };
+            string cause = $"{kind} of {SenderOf(message)}";
             inputs.AddRange((await EventsOfAsync(work, message)).Select(each => (each.Service, new SagaInput(cause, each.Event))));
         }
 
@@ -60,6 +63,8 @@ internal sealed class ReportedEvents(
                 await CopyReports.FindStraysAsync(work, survey),
             // A finding names its search, so it counts even if a later inventory has overtaken it.
             CopiesSearched search => CopyReports.EventsOf(search),
+            NodeInspected { Inspection.Verifications: { } results } response =>
+                FailedVerifications.EventsOf(response.Node, results, (await work.ReadAllAsync()).Select(row => row.Record)),
             _ => [],
         };
 

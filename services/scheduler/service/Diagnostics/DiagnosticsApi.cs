@@ -40,6 +40,7 @@ internal static class DiagnosticsApi
             .WithSummary("The current problems and notes, including those of the latest examination. Queries no node.");
         api.MapGet("/doctor", (DoctorQuery doctor, CancellationToken ct) => doctor.RunAsync(ct))
             .WithSummary("Checks whether a failover would work. Queries all nodes and fence devices, which can take 30 s.");
+        StandbysApi.Map(api);
     }
 
     private static async Task<Results<Ok<T>, NotFound<ProblemDetails>>> FindAsync<T>(

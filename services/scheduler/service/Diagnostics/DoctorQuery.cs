@@ -7,9 +7,11 @@ using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Scheduler.Core.Diagnostics;
 using Quorate.Scheduler.Core.Findings;
+using Quorate.Scheduler.Core.Standbys;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Findings;
+using Quorate.Scheduler.Service.Maintenance;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
 
@@ -82,11 +84,15 @@ internal sealed class DoctorQuery(
         Examination examination = new(time.GetUtcNow())
         {
             Digest = digest, InspectedDigest = digest, Devices = devices,
-            Nodes = evidence.ToDictionary(one => one.Node.Name.Value, one => one.Inspection),
+            Nodes = evidence.ToDictionary(one => one.Node.Name.Value, one => WithoutStandby(one.Inspection)),
             Findings = [.. Doctor.OfEvidence(configuration.Current, cluster, evidence, devices).Where(Severity.IsProblem)],
         };
-        await store.WriteAsync(FindingStore.Examined, examination, ct).WaitAsync(SaveTimeout, time, ct)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        StandbyView[] standbys = [.. new StandbyExamination(configuration.Current, cluster, evidence).Readiness(examination.InspectedAt)];
+        await Task.WhenAll(store.WriteAsync(FindingStore.Examined, examination, ct), store.WriteAsync(FindingStore.Standbys, standbys, ct))
+            .WaitAsync(SaveTimeout, time, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        static NodeInspection? WithoutStandby(NodeInspection? response) =>
+            response is null ? null : response with { Dependencies = null, Verifications = null };
     }
 
     private async Task<DoctorView> ExamineAsync(CancellationToken ct)
@@ -98,8 +104,10 @@ internal sealed class DoctorQuery(
             return Doctor.Examine(current, cluster, [], null);
         }
 
+        RollSaga roll = await units.Create().RunAsync((work, token) => RollStore.ReadAsync(work, locks: false, token), ct);
+        cluster = cluster with { IsRolling = roll is { IsPaused: false, Roll.EndedAt: null } };
         NodeView[] online = [.. cluster.Nodes.Where(node => node.State == NodeState.Online)];
-        InspectNode query = new() { Id = NodeInspections.NewId(), ConfigurationDigest = current.Digest };
+        InspectNode query = new() { Id = NodeInspections.NewId(), ConfigurationDigest = current.Digest, ComparedDigest = current.Digest };
         Task<NodeEvidence[]> inspections = Task.WhenAll(online.Select(node => InspectAsync(node, query, ct)));
 
         // An unconfirmed state means that no quorum replica would respond, and is itself a critical finding.

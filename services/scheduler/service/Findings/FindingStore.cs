@@ -16,6 +16,9 @@ internal sealed class FindingStore(IDatabase database, UnitOfWorkFactory units, 
     public const string Planned = "planned";
     public const string Incidents = "incidents";
 
+    /// <summary>The readiness of each service on each node. It is large, so <see cref="ReadAllAsync"/> leaves it out.</summary>
+    public const string Standbys = "standbys";
+
     /// <summary>For the SQL view.</summary>
     public const string Current = "current";
 
@@ -38,7 +41,8 @@ internal sealed class FindingStore(IDatabase database, UnitOfWorkFactory units, 
     {
         await using DbConnection connection = await database.OpenAsync(ct);
         return (await connection.QueryAsync<(string, string)>(
-            new CommandDefinition("SELECT part, document FROM scheduler_finding", cancellationToken: ct))).ToDictionary();
+            new CommandDefinition($"SELECT part, document FROM scheduler_finding WHERE part <> '{Standbys}'", cancellationToken: ct)))
+            .ToDictionary();
     }
 
     /// <summary>Does not wait for the disk, because a lost document is computed again.</summary>

@@ -103,7 +103,7 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
             { Event: ServiceEvent.OwnerEnded } => OwnerEnded,
             { Event: ServiceEvent.DeadlineDue } => DeadlineDue,
             { Event: ServiceEvent.InventoryReported or ServiceEvent.CopySearched or ServiceEvent.CopyReported } => InventoryReported,
-            { Event: ServiceEvent.StraySurveyed } => InventoryReported,
+            { Event: ServiceEvent.StraySurveyed or ServiceEvent.Verified } => InventoryReported,
             _ => throw new ArgumentOutOfRangeException(nameof(input), input.Cause, "this event arrives on the bus"),
         });
     }

@@ -32,7 +32,7 @@ internal readonly struct Cost(int idle, int moves, int missed, Penalties penalti
 [InlineArray(Length)]
 internal struct Penalties
 {
-    public const int Length = 12;
+    public const int Length = 13;
 
     private int _first;
 }

@@ -4,6 +4,7 @@ using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core.Placement.Clones;
 using Quorate.Scheduler.Core.Placement.Constraints;
 using Quorate.Scheduler.Core.Placement.State;
+using Quorate.Scheduler.Core.Standbys;
 
 namespace Quorate.Scheduler.Core.Placement.Rules;
 
@@ -16,6 +17,7 @@ internal static class NodeScorers
 {
     private static readonly ImmutableArray<NodeScorer> All =
     [
+        Verification,
         Health,
         RecentFailure,
         BarredFollowers,
@@ -71,6 +73,9 @@ internal static class NodeScorers
         context.Scores[index].Node, context.Definition, FailoverDomainScore.DomainOf(context.Definition, context.Configuration));
 
     private static int Health(ServiceContext context, int index) => context.Membership.IsAvailable(context.Scores[index].Node) ? 0 : 1;
+
+    private static int Verification(ServiceContext context, int index) =>
+        FailedVerifications.ReasonOn(context.Record, context.Scores[index].Node) is null ? 0 : 1;
 
     private static int RecentFailure(ServiceContext context, int index) =>
         DefaultRestartLimit.Avoids(context, context.Scores[index].Node)

@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Scheduler.Core.Placement.Clones;
 using Quorate.Scheduler.Core.Placement.State;
+using Quorate.Scheduler.Core.Standbys;
 
 namespace Quorate.Scheduler.Core.Placement.Rules;
 
@@ -11,11 +12,14 @@ internal static class OptionalMoves
     public static ServiceContext Narrow(ServiceContext context, NodeName owner) =>
         Rankings.Applies(context.Definition) || context.WithFollowers is not null
             ? context.Excluding(node => ObjectionTo(context, owner, node))
-        : context.Record.FailedOn is null ? context
-        : context.Excluding(node => node != owner && DefaultRestartLimit.Avoids(context, node) ? HasFailed(context, node) : null);
+        : context.Record is { FailedOn: null, FailsOn: null } ? context
+        : context.Excluding(node => FailedVerifications.Objection(context.Record, node)
+            ?? (node != owner && DefaultRestartLimit.Avoids(context, node) ? HasFailed(context, node) : null));
 
     public static string? ObjectionTo(ServiceContext context, NodeName owner, NodeName node) =>
-        node == owner ? null : !Rankings.Applies(context.Definition) ? LacksRoom(context, node)
+        node == owner ? null
+        : FailedVerifications.Objection(context.Record, node) is { } failure ? failure
+        : !Rankings.Applies(context.Definition) ? LacksRoom(context, node)
         : HasFailed(context, node) ?? Promotion.WhyNotCurrent(context, node) ?? LosesFollower(context, owner, node)
         ?? LacksRoom(context, node)
         ?? (Rankings.Penalty(context.State, context.Definition, node) > Rankings.Penalty(context.State, context.Definition, owner)

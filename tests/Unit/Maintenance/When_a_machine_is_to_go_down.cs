@@ -37,7 +37,7 @@ public sealed class When_a_machine_is_to_go_down
     {
         Absence absence = Of(5, 3).Without("n3").Absence();
 
-        Assert.Matches("no etcd majority.*n3 is away", Assert.Single(absence.Obstacles(N1)));
+        Assert.Matches("no etcd majority.*n3 is offline", Assert.Single(absence.Obstacles(N1)));
         Assert.Empty(absence.Obstacles(new("n4")));
     }
 

@@ -89,7 +89,7 @@ internal sealed record Absence(ClusterView Status, MembershipChanged Membership,
         [
             new()
             {
-                Server = server.Name, Kind = Problems.Silent, Severity = Problems.Down, Text = $"{server.Name} is away",
+                Server = server.Name, Kind = Problems.Silent, Severity = Problems.Down, Text = $"{server.Name} is offline",
                 Remedy = $"{server.Name} must return first.",
             },
         ]);

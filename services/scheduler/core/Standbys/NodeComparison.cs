@@ -12,7 +12,7 @@ internal static class NodeComparison
 {
     public const string Missing = "missing";
 
-    /// <summary>The other bits depend on the umask of whoever wrote the file.</summary>
+    /// <summary>The write bits are not compared, because they vary with the umask.</summary>
     private const int ReadAndExecute = 0b101_101_101;
 
     private static readonly string[] Kinds = ["package", "user", "group", "file"];

@@ -68,7 +68,7 @@ internal sealed record AlertTarget(string Name, AlertTargetRequest Options)
         return target.Problem() is { } problem ? throw new SettingsException($"{section.Path}: {problem}") : target;
     }
 
-    /// <summary>Whoever was told of an incident is also told when it eases or ends.</summary>
+    /// <summary>A target that received an incident also receives its reduction in severity and its end.</summary>
     public bool Accepts(AlertView alert) => (Kinds.Contains(alert.Kind) || (Kinds.Contains("service") && alert.Services is not null))
         && Math.Max(RankOf(alert.Severity), RankOf(alert.FormerSeverity)) >= RankOf(Severity);
 

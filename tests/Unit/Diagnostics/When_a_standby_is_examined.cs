@@ -68,6 +68,23 @@ public sealed class When_a_standby_is_examined
     [InlineData(1, "cannot connect to 192.0.2.1", null, "needs the service's address")]
     [InlineData(1, "mkdir /var/lib/a: Read-only file system", null, "needs to write")]
     [InlineData(null, "", null, "did not end in time")]
+    [InlineData(1, "[ALERT] parsing [/etc/h.cfg:3] : cannot open '/srv/web/a.pem'\n[ALERT] parsing [/etc/h.cfg:9] : 'mode' expects a word\n"
+        + "[ALERT] Error(s) found in configuration file : /etc/h.cfg", false, "exits with status 1 at /etc/h.cfg:9")]
+    [InlineData(1, "/etc/b.conf:7: missing ';' before '}'\nbind 192.0.2.1: failed", false, "exits with status 1 at /etc/b.conf:7")]
+    [InlineData(1, "open /srv/web/a: failed\nopen /etc/a.key: Permission denied", false,
+        "exits with status 1 at /etc/a.key (Permission denied)")]
+    [InlineData(1, "[emerg] unknown directive \"/srv/web\" in /etc/n.conf:4", false, "exits with status 1 at /etc/n.conf:4")]
+    [InlineData(1, "ERROR: the idmap ranges overlap\n[files]\n\tpath = /srv/web", false, "exits with status 1")]
+    [InlineData(1, "[emerg] open() \"/srv/web/a\" failed in /etc/n.conf:4\nnginx: configuration file /etc/n.conf test failed", null,
+        "needs the service's storage")]
+    [InlineData(1, "AH00526: Syntax error on line 5 of /etc/a.conf:\nfile '/srv/web/a.pem' does not exist\nAction '-t' failed.", null,
+        "needs the service's storage")]
+    [InlineData(1, "/etc/b.conf:2: change directory to '/srv/web' failed\n/etc/b.conf:2: parsing failed\n/etc/b.conf:5: 'a' is obsolete",
+        null, "needs the service's storage")]
+    [InlineData(1, "[ALERT] parsing [/etc/h.cfg:3] : 'bind' in section 'frontend' : \n  unable to load '/srv/web/a.pem'", null,
+        "needs the service's storage")]
+    [InlineData(1, "Error: failed\n  File \"/etc/a.py\", line 3, in error\nNo such file or directory: '/srv/web/a'", null,
+        "needs the service's storage")]
     public void A_verification_fails_only_for_the_node_itself(int? code, string output, bool? hasPassed, string reason)
     {
         VerificationJudge judge = new(path => PathText.IsWithin(path, "/srv/web"), path => PathText.IsWithin(path, "/etc"), ["192.0.2.1"]);

@@ -55,11 +55,12 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
     }
 
     internal static async Task<FenceAgentExit> TryRunAsync(
-        ProcessStartInfo start, string input, Func<string, string> mask, TimeSpan timeout, CancellationToken cancellation)
+        ProcessStartInfo start, string input, Func<string, string> mask, TimeSpan timeout, CancellationToken cancellation,
+        int? outputMax = null)
     {
         try
         {
-            return await ExecuteAsync(start, input, mask, timeout, cancellation);
+            return await ExecuteAsync(start, input, mask, timeout, outputMax ?? OutputCharactersMax, cancellation);
         }
         catch (Win32Exception failure)
         {
@@ -68,7 +69,7 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
     }
 
     private static async Task<FenceAgentExit> ExecuteAsync(
-        ProcessStartInfo start, string input, Func<string, string> mask, TimeSpan timeout, CancellationToken cancellation)
+        ProcessStartInfo start, string input, Func<string, string> mask, TimeSpan timeout, int outputMax, CancellationToken cancellation)
     {
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         // The settings of this service hold passwords of the bus and the database; an agent has no use for them.
@@ -83,8 +84,8 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
         start.Environment["PYTHONWARNINGS"] = "ignore::DeprecationWarning";
         FenceRunProcesses all = new(mark);
         using Process process = Process.Start(start) ?? throw new Win32Exception($"{start.FileName} was not started");
-        Task<string> output = TailAsync(process.StandardOutput);
-        Task<string> error = TailAsync(process.StandardError);
+        Task<string> output = TailAsync(process.StandardOutput, outputMax);
+        Task<string> error = TailAsync(process.StandardError, OutputCharactersMax);
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(timeout);
         bool isInTime = true;
@@ -126,7 +127,7 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
     }
 
     /// <summary>The end of a stream; whatever comes before it is read and forgotten, so that nothing an agent prints can fill the memory.</summary>
-    private static async Task<string> TailAsync(StreamReader stream)
+    private static async Task<string> TailAsync(StreamReader stream, int charactersMax)
     {
         StringBuilder tail = new();
         char[] block = new char[4096];
@@ -134,9 +135,9 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
         while ((length = await stream.ReadAsync(block)) > 0)
         {
             tail.Append(block, 0, length);
-            if (tail.Length > 2 * OutputCharactersMax)
+            if (tail.Length > 2 * charactersMax)
             {
-                tail.Remove(0, tail.Length - OutputCharactersMax);
+                tail.Remove(0, tail.Length - charactersMax);
             }
         }
 

@@ -13,7 +13,25 @@ internal sealed record InstalledPackages(ILookup<string, string> Owners, ILookup
     {
         string[] paths = [.. files.Where(path => path.StartsWith('/') && !path.AsSpan().ContainsAny("*?[\\")).SelectMany(Spellings)];
         return File.Exists("/var/lib/dpkg/status") ? await OfDpkgAsync(paths, cancellation)
-            : await OfRpmAsync(File.Exists("/usr/bin/rpm") ? paths.Where(File.Exists) : [], cancellation);
+            : await OfRpmAsync(["rpm"], File.Exists("/usr/bin/rpm") ? paths.Where(File.Exists) : [], cancellation);
+    }
+
+    /// <summary>The packages are found first, because one query would list all files of a package again for each path.</summary>
+    /// <param name="rpm">The program and its first arguments.</param>
+    /// <param name="paths">Files that exist.</param>
+    /// <param name="cancellation">Ends it.</param>
+    public static async Task<InstalledPackages> OfRpmAsync(string[] rpm, IEnumerable<string> paths, CancellationToken cancellation)
+    {
+        string owners = await NodePrograms.QueryAsync([.. rpm, "--query", "--file", @"--queryformat=%{NAME}\n"], paths, cancellation);
+        string shown = await NodePrograms.QueryAsync(
+            [.. rpm, "--query", @"--queryformat=[%{=NAME}\t%{=EVR}\t%{FILEFLAGS:fflags}\t%{FILENAMES}\n]"],
+            owners.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !line.Contains(' ')), cancellation);
+
+        // The flag c marks configuration, and g a file that the package does not ship.
+        string[][] files = [.. shown.Split('\n').Distinct().Select(line => line.Split('\t')).Where(fields => fields.Length == 4)];
+        return new(
+            files.ToLookup(file => file[3], file => file[0]), files.DistinctBy(file => file[0]).ToLookup(file => file[0], file => file[1]),
+            files.Where(file => file[2].Contains('c') && !file[2].Contains('g')).ToLookup(file => file[0], file => file[3]));
     }
 
     public bool Has(string file) => Spellings(file).Any(Owners.Contains);
@@ -45,15 +63,5 @@ internal sealed record InstalledPackages(ILookup<string, string> Owners, ILookup
             from fields in lines.Skip(2).Select(line => line.Trim().Split(' '))
             where fields.Length == 2
             select (Package: lines[0], File: fields[0])).ToLookup(pair => pair.Package, pair => pair.File));
-    }
-
-    private static async Task<InstalledPackages> OfRpmAsync(IEnumerable<string> paths, CancellationToken cancellation)
-    {
-        string shown = await NodePrograms.QueryAsync(
-            ["rpm", "--query", "--file", @"--queryformat=[%{=NAME}\t%{=EVR}\t%{FILEFLAGS:fflags}\t%{FILENAMES}\n]"], paths, cancellation);
-        string[][] files = [.. shown.Split('\n').Distinct().Select(line => line.Split('\t')).Where(fields => fields.Length == 4)];
-        return new(
-            files.ToLookup(file => file[3], file => file[0]), files.DistinctBy(file => file[0]).ToLookup(file => file[0], file => file[1]),
-            files.Where(file => file[2].Contains('c') && !file[2].Contains('g')).ToLookup(file => file[0], file => file[3]));
     }
 }

@@ -7,7 +7,8 @@ namespace Quorate.Executor.Service.Standbys;
 /// <summary>Asks the node's programs. Each is started for many names at once, so that the time hardly grows with the services.</summary>
 internal static class NodePrograms
 {
-    private const int NamesMax = 100;
+    private const int NamesMax = 1000;
+    private const int QueryCharactersMax = 8 << 20;
     private const int UnitDepthMax = 3;
     private const int EnvironmentBytesMax = 1 << 20;
 
@@ -16,21 +17,25 @@ internal static class NodePrograms
     /// <summary>The inspection's own timeout normally comes first.</summary>
     private static readonly TimeSpan QueryTimeMax = TimeSpan.FromSeconds(30);
 
-    public static Task<FenceAgentExit> RunAsync(ProcessStartInfo start, CancellationToken cancellation, TimeSpan? timeMax = null)
+    public static Task<FenceAgentExit> RunAsync(
+        ProcessStartInfo start, CancellationToken cancellation, TimeSpan? timeMax = null, int? outputMax = null)
     {
         start.Environment["LC_ALL"] = "C";
-        return FenceAgentRunner.TryRunAsync(start, "", static text => text, timeMax ?? TimeMax, cancellation);
+        return FenceAgentRunner.TryRunAsync(start, "", static text => text, timeMax ?? TimeMax, cancellation, outputMax);
     }
 
     /// <summary>The output of a command for all names. Its exit status is ignored, because some names are expected to be unknown.</summary>
-    /// <exception cref="IOException">The program did not start, or did not end in time.</exception>
+    /// <exception cref="IOException">The program did not start, did not end in time, or printed too much.</exception>
     public static async Task<string> QueryAsync(string[] command, IEnumerable<string> names, CancellationToken cancellation)
     {
         List<string> outputs = [];
         foreach (string[] part in names.Distinct().Chunk(NamesMax))
         {
-            FenceAgentExit exit = await RunAsync(new(command[0], [.. command[1..], "--", .. part]), cancellation, QueryTimeMax);
-            outputs.Add(exit.Code is null ? throw new IOException($"{command[0]} failed: {exit.Detail}") : exit.Output);
+            FenceAgentExit exit =
+                await RunAsync(new(command[0], [.. command[1..], "--", .. part]), cancellation, QueryTimeMax, QueryCharactersMax);
+            outputs.Add(exit.Code is null ? throw new IOException($"{command[0]} failed: {exit.Detail}")
+                : exit.Output.Length < QueryCharactersMax ? exit.Output
+                : throw new IOException($"{command[0]} printed more than {QueryCharactersMax >> 20} MiB"));
         }
 
         return string.Join('\n', outputs);

@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using static Quorate.Model.Editing.ElementMatching;
 
 namespace Quorate.Model.Editing;
 
@@ -6,21 +7,11 @@ namespace Quorate.Model.Editing;
 /// <remarks>Elements are matched by their type and name, so two changes conflict only in the same attribute or element.</remarks>
 internal static class ChangeReversal
 {
-    /// <summary>The order of their children has no meaning, so a restored child is appended and the others keep their comments.</summary>
-    private static readonly string[] Unordered = ["cluster", "rm", "resources", "failoverdomains", "fencedevices", "dependencies"];
-
     /// <param name="text">The active configuration.</param>
     /// <param name="before">The version that the change replaced.</param>
     /// <param name="after">The version that it produced.</param>
     public static EditResult Undo(string text, string before, string after) =>
         EditResult.Of(text, root => Undo(root, Parse(before), Parse(after)));
-
-    private static XElement Parse(string text)
-    {
-        XElement root = new SourceDocument(Configuration.ConfigurationText.Normalize(text)).Root;
-        root.SetAttributeValue("config_version", null);
-        return root;
-    }
 
     /// <summary>Returns the conflict, or null. It names no value, which may be a password.</summary>
     private static string? Undo(XElement present, XElement before, XElement after)
@@ -91,7 +82,7 @@ internal static class ChangeReversal
     private static string? Reorder(XElement present, OrderedDictionary<string, XElement> children, string[] before, string[] after)
     {
         string[] order = [.. children.Keys.Where(before.Contains)];
-        if (Unordered.Contains(present.Name.LocalName) || before.SequenceEqual(after)
+        if (IsUnordered(present) || before.SequenceEqual(after)
             || order.SequenceEqual(before.Where(children.ContainsKey)))
         {
             return null;
@@ -115,7 +106,9 @@ internal static class ChangeReversal
     {
         parent.Elements().Except(children.Values).Remove();
         XElement[] present = [.. parent.Elements()];
-        XElement[] added = Unordered.Contains(parent.Name.LocalName) ? [.. children.Values.Except(present)]
+
+        // Where the order has no meaning, a restored child is appended and the others keep their comments.
+        XElement[] added = IsUnordered(parent) ? [.. children.Values.Except(present)]
             : [.. children.Values.SkipWhile((child, index) => present.ElementAtOrDefault(index) == child)];
         present.Intersect(added).Remove();
         parent.Add(added.Select(Copy));
@@ -123,29 +116,4 @@ internal static class ChangeReversal
     }
 
     private static XElement Copy(XElement element) => new(element.Name, element.Attributes(), element.Elements().Select(Copy));
-
-    private static bool AreEqual(XElement? left, XElement? right) => left is null || right is null ? left == right
-        : left.Name == right.Name && left.Attributes().Count() == right.Attributes().Count()
-            && left.Attributes().All(attribute => right.Attribute(attribute.Name)?.Value == attribute.Value)
-            && left.Elements().Count() == right.Elements().Count()
-            && left.Elements().Zip(right.Elements(), AreEqual).All(isEqual => isEqual);
-
-    private static OrderedDictionary<string, XElement> ChildrenOf(XElement parent)
-    {
-        OrderedDictionary<string, XElement> children = [];
-        Dictionary<string, int> counts = [];
-        foreach (XElement child in parent.Elements())
-        {
-            string name = Describe(child);
-            children.Add($"{name} {counts[name] = counts.GetValueOrDefault(name) + 1}", child);
-        }
-
-        return children;
-    }
-
-    private static string? IdentityOf(XElement element) =>
-        (string?)(element.Attribute("ref") ?? element.Attribute(element.Type()?.Primary.Name ?? "name"));
-
-    private static string Describe(XElement element) =>
-        IdentityOf(element) is { } name ? $"<{element.Name}> \"{name}\"" : $"<{element.Name}>";
 }

@@ -78,6 +78,8 @@ public sealed class When_daily_work_is_done_in_the_dashboard(DashboardLab fixtur
         (await Lab.QuorateAsync("resource", "set", "backup", "backupd", "--unset", "verify")).MustSucceed();
         await tab.FollowAsync("Examine now");
         await tab.ExpectAsync("#standbys [data-service='service:backup'] [data-node=n2]", "ready");
+        await tab.FollowAsync("Configuration");
+        await tab.ExpectAsync("#versions", "changed service backup (");
     }
 
     [Fact]

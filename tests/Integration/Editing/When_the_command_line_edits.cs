@@ -108,6 +108,7 @@ public sealed class When_the_command_line_edits() : A_scheduler(null)
         await ExpectAsync(0, "Applied version 3", "service add mail");
         await ExpectAsync(0, "Applied version 4", "service set mail recovery=relocate");
 
+        await ExpectAsync(0, "changed service mail (recovery)", "config history");
         await ExpectAsync(1, "service:shop", "config diff 1 2");
         await ExpectAsync(3, "no version 9", "config diff 1 9");
         await ExpectAsync(1, "a later version has changed <service> \"mail\"", "config revert 3");

@@ -37,7 +37,7 @@ internal static class LiveConfiguration
     public static Command History()
     {
         Option<bool> json = Json("the versions");
-        Command history = new("history", "List all applied configuration versions, newest first.") { json };
+        Command history = new("history", "List all applied configuration versions with their changes, newest first.") { json };
         history.SetAction(async (parsed, cancellation) =>
         {
             using ClusterApi api = ClusterApi.FromEnvironment();
@@ -56,6 +56,7 @@ internal static class LiveConfiguration
         string by = version.Author is { } author ? $"applied by {author}, request {version.RequestId}"
             : version.RequestId.Length > 0 ? $"applied by request {version.RequestId}"
             : "read from the scheduler's file when it started";
+        by = version.Summary is { } summary ? $"{summary} - {by}" : by;
         string mark = version.IsInForce ? "in force" : "";
         return string.Create(CultureInfo.InvariantCulture, $"{version.Version,6}  {version.Since.ToLocalTime():yyyy-MM-dd HH:mm:ss}  {version.Digest[..12]}  {mark,-8}  {by}");
     }

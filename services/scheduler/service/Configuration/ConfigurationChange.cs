@@ -127,6 +127,7 @@ internal sealed class ConfigurationChange(
                 StoredAt = now.ToUnixTimeMilliseconds(),
                 RequestId = requestId,
                 Outline = ConfigurationOutline.Of(configuration),
+                Summary = ChangeSummary.Of((await ConfigurationStore.NewestAsync(work, ct))?.Text, text),
             },
             ct);
         await PublishAsync(work, configuration.Version, configuration.Digest, text);

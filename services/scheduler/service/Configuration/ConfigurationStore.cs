@@ -6,7 +6,7 @@ namespace Quorate.Scheduler.Service.Configuration;
 /// <summary>Every version of <c>cluster.conf</c> that was ever in force; the newest one is. None is ever removed: what runs may run by it.</summary>
 internal static class ConfigurationStore
 {
-    private const string Columns = "digest, version, text, stored_at, request_id, author";
+    private const string Columns = "digest, version, text, stored_at, request_id, author, summary";
     private const string NewestFirst = "ORDER BY version DESC, stored_at DESC";
 
     /// <summary>The one in force; null before the first.</summary>
@@ -32,15 +32,18 @@ internal static class ConfigurationStore
     /// <summary>The last versions without their texts, newest first.</summary>
     public static async Task<IReadOnlyList<StoredConfiguration>> HistoryAsync(UnitOfWork uow, int last, CancellationToken ct) =>
         [.. await uow.Connection.QueryAsync<StoredConfiguration>(new CommandDefinition(
-            $"SELECT digest, version, '' AS text, stored_at, request_id, author FROM scheduler_configuration {NewestFirst} LIMIT @last",
+            $"""
+            SELECT digest, version, '' AS text, stored_at, request_id, author, summary FROM scheduler_configuration
+            {NewestFirst} LIMIT @last
+            """,
             new { last }, uow.Transaction, cancellationToken: ct))];
 
     /// <summary>Keeps one version with the author of its command; one of the same text stays as it is.</summary>
     public static Task AddAsync(UnitOfWork uow, StoredConfiguration configuration, CancellationToken ct) =>
         uow.Connection.ExecuteAsync(new CommandDefinition(
             """
-            INSERT INTO scheduler_configuration (digest, version, text, stored_at, request_id, outline, author)
-            VALUES (@Digest, @Version, @Text, @StoredAt, @RequestId, @Outline,
+            INSERT INTO scheduler_configuration (digest, version, text, stored_at, request_id, outline, summary, author)
+            VALUES (@Digest, @Version, @Text, @StoredAt, @RequestId, @Outline, @Summary,
                 (SELECT author FROM scheduler_operation WHERE request_id = @RequestId))
             ON CONFLICT (digest) DO NOTHING
             """,
@@ -51,6 +54,11 @@ internal static class ConfigurationStore
         uow.Connection.ExecuteAsync(new CommandDefinition(
             "UPDATE scheduler_configuration SET outline = @outline WHERE digest = @digest AND (outline IS NULL OR outline <> @outline)",
             new { digest, outline }, uow.Transaction, cancellationToken: ct));
+
+    public static Task SummarizeAsync(UnitOfWork uow, string digest, string summary, CancellationToken ct) =>
+        uow.Connection.ExecuteAsync(new CommandDefinition(
+            "UPDATE scheduler_configuration SET summary = @summary WHERE digest = @digest", new { digest, summary }, uow.Transaction,
+            cancellationToken: ct));
 
     /// <summary>Waits for whoever puts a configuration into force, and keeps others waiting until this transaction ends.</summary>
     public static Task TakeTurnAsync(UnitOfWork uow, CancellationToken ct) =>

@@ -19,6 +19,9 @@ internal sealed class StoredConfiguration
 
     public string? Author { get; set; }
 
+    /// <inheritdoc cref="ConfigurationView.Summary"/>
+    public string? Summary { get; set; }
+
     /// <summary>Written with it, and read by SQL alone: a <see cref="ConfigurationOutline"/>.</summary>
     public string? Outline { get; set; }
 
@@ -33,6 +36,7 @@ internal sealed class StoredConfiguration
         Since = DateTimeOffset.FromUnixTimeMilliseconds(StoredAt),
         RequestId = RequestId,
         Author = Author,
+        Summary = Summary,
         IsInForce = Digest == inForce,
         Text = withText ? Text : null,
     };

@@ -195,5 +195,6 @@ internal static class SchedulerSchema
         """,
         "CREATE INDEX scheduler_availability_of_service ON scheduler_availability (service, id)",
         "CREATE TABLE scheduler_gap (started_at BIGINT PRIMARY KEY, ended_at BIGINT NOT NULL)",
+        "ALTER TABLE scheduler_configuration ADD COLUMN summary TEXT",
     ];
 }

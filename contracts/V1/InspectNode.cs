@@ -44,4 +44,7 @@ public sealed record InspectNode
 
     /// <summary>Requests what the services of the configuration with this digest depend on.</summary>
     public string? ComparedDigest { get; init; }
+
+    /// <summary>Requests only the verification of some services. A node of 0.5.0 responds without it.</summary>
+    public VerificationRequest? Verification { get; init; }
 }

@@ -61,4 +61,10 @@ public sealed record NodeInspection
 
     /// <summary>Of the resources that have a command and do not run here. Reported with <see cref="Problems"/>; null from 0.5.0.</summary>
     public IReadOnlyList<ResourceVerification>? Verifications { get; init; }
+
+    /// <summary>The services of <see cref="InspectNode.Verification"/>; null if <see cref="Verifications"/> covers all.</summary>
+    public IReadOnlyList<ServiceName>? VerifiedServices { get; init; }
+
+    /// <summary>Reported with <see cref="Verifications"/>, also for the services that run here.</summary>
+    public IReadOnlyList<PlainUnit>? PlainUnits { get; init; }
 }

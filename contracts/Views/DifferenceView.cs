@@ -5,7 +5,7 @@ public sealed record DifferenceView
 {
     public required IReadOnlyList<ServiceName> Services { get; init; }
 
-    /// <summary><c>file</c>, <c>package</c>, <c>user</c> or <c>group</c>.</summary>
+    /// <summary><c>file</c>, <c>package</c>, <c>user</c>, <c>group</c>, or <c>membership</c> for the groups of a user.</summary>
     public required string Kind { get; init; }
 
     public required string Name { get; init; }

@@ -34,6 +34,9 @@ FAULTS = (
      ("would not start", "/etc/ssl/shop/ssl-cert-snakeoil.pem")),
     ("haproxy", OLDER_PACKAGE, "dpkg -i /opt/packages/haproxy_*.deb", ("Package haproxy", "2.6.0-1")),
     ("redis", "id -u redis >/root/uid; usermod --uid 4321 redis", "usermod --uid $(cat /root/uid) redis", ("User redis", "4321")),
+    ("nginx", "chown www-data:adm /etc/nginx/nginx.conf", "chown root:root /etc/nginx/nginx.conf",
+     ("/etc/nginx/nginx.conf", "owned by www-data:adm")),
+    ("postgresql", "gpasswd --delete postgres ssl-cert", "gpasswd --add postgres ssl-cert", ("Membership postgres", "ssl-cert")),
     ("apache", f"printf '[Service]\\nEnvironment=KEY={SECRET}\\n' >{DROP_IN}", f"rm {DROP_IN}", (DROP_IN,)),
     ("bind", "truncate --size 20G /etc/bind/huge; ln -s loop /etc/bind/loop; ln -s /proc/1/mem /etc/bind/special; mkfifo /etc/bind/pipe",
      "cd /etc/bind; rm huge loop special pipe", ("/etc/bind/huge", "too large", "/etc/bind/loop", "link loop")),
@@ -125,16 +128,23 @@ def breaks(trial: Trial) -> None:
 
 
 def avoids_failing_node(trial: Trial) -> None:
-    owner, standby = trial.owner, trial.standby
+    """No examination lies between a change on the target and the command."""
+    owner, standby, epoch = trial.owner, trial.standby, trial.cluster.service("nginx")["epoch"]
     other = next(machine for machine in trial.machines if machine not in (owner, standby))
     standby.run("echo 'nonsense;' >>/etc/nginx/nginx.conf")
-    warnings_of(trial, standby)
-    refusal = trial.type(f"quorate relocate nginx {standby.name}")
-    trial.expect(refusal.returncode == 1 and "--force" in refusal.stdout and trial.owner == owner, "the relocation was not refused")
+    refusal = trial.type(f"time quorate relocate nginx {standby.name}")
+    trial.expect(refusal.returncode == 1 and "--force" in refusal.stdout, "the relocation was not refused")
+    other.run("echo 'nonsense;' >>/etc/nginx/nginx.conf")
+    refusal = trial.type(f"time quorate drain {owner.name}")
+    trial.expect(refusal.returncode == 1 and "its verification fails" in refusal.stdout, "the drain was not refused")
+    trial.expect(trial.cluster.service("nginx")["epoch"] == epoch, "a refused command has interrupted it")
+    other.run("sed -i '$d' /etc/nginx/nginx.conf")
     trial.type("quorate relocate nginx")
     trial.settle(other)
     standby.run("sed -i '$d' /etc/nginx/nginx.conf")
-    trial.expect(trial.type(f"quorate relocate nginx {standby.name} --force").returncode == 0, "the forced relocation failed")
+    trial.expect(trial.type(f"time quorate relocate nginx {standby.name}").returncode == 0, "the repaired node was refused")
+    trial.settle(standby)
+    trial.expect(trial.type(f"time quorate relocate nginx {owner.name} --force").returncode == 0, "the forced relocation failed")
 
 
 def time_diff(trial: Trial) -> None:

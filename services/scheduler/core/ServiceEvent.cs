@@ -43,7 +43,11 @@ public abstract record ServiceEvent
     public sealed record OwnerEnded(NodeName Node, Incarnation Incarnation) : ServiceEvent;
 
     /// <summary>A standby has run the service's verification. The failure is null unless it has failed.</summary>
-    internal sealed record Verified(NodeName Node, string? Failure) : ServiceEvent;
+    internal sealed record Verified(NodeName Node, string? Failure) : ServiceEvent
+    {
+        /// <summary>The new <see cref="ServiceRecord.PlainUnits"/>; null to keep them.</summary>
+        public IReadOnlyList<string>? PlainUnits { get; init; }
+    }
 
     /// <summary>A node's periodic search has found these resources outside cluster control. The list is null if it is undecided.</summary>
     internal sealed record StraySurveyed(NodeName Node, Incarnation Incarnation, IReadOnlyList<FoundResource>? Running) : ServiceEvent;

@@ -181,6 +181,11 @@ public sealed record ServiceRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Standbys.FailedVerification>? FailsOn { get; init; }
 
+    /// <summary>Its units that are known to have no default verification; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? PlainUnits { get; init; }
+
     /// <summary>For a role: the promotion score that its instance had as a replica; null if that is not known.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

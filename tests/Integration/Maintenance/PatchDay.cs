@@ -4,7 +4,6 @@ using System.Text.Json;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
-using Quorate.Scheduler.Service;
 using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Scheduler;
 
@@ -27,9 +26,10 @@ internal sealed class PatchDay(SchedulerCluster cluster) : IAsyncDisposable
     public bool FinishesCommands { get; set; } = true;
 
     /// <summary>The service web runs on n1, and does not fail back by itself.</summary>
-    public static async Task<PatchDay> StartAsync(RealEngines? servers = null)
+    public static async Task<PatchDay> StartAsync(RealEngines? servers = null, string resources = "")
     {
-        PatchDay day = new(await SchedulerCluster.StartAsync(servers, SchedulerCluster.Rm("""<service name="web" domain="stay"/>""")));
+        PatchDay day = new(await SchedulerCluster.StartAsync(
+            servers, SchedulerCluster.Rm($"""<service name="web" domain="stay">{resources}</service>""")));
         await day.Cluster.First.Endpoints.ConnectAsync("test.drains", endpoint => endpoint.Temporary().Bounds(1, 1)
             .On<DrainNode>((command, _, _) => day.Keep(command)).On<UndrainNode>((command, _, _) => day.Keep(command)));
         foreach (string node in (string[])["n1", "n2", "n3"])
@@ -103,7 +103,7 @@ internal sealed class PatchDay(SchedulerCluster cluster) : IAsyncDisposable
         ExecutorDouble executor = _executors[node] = await cluster.JoinAsync(node, boot);
         executor.Answer = Pass;
         cluster.Change(node, member => member with { Boot = boot, IsDrained = isDrained });
-        await ReportAsync(executor, new() { Id = boot });
+        await executor.ReportAsync(new NodeInspection { Id = boot });
     }
 
     private async Task PublishAsync()
@@ -112,9 +112,6 @@ internal sealed class PatchDay(SchedulerCluster cluster) : IAsyncDisposable
         await cluster.First.Bus.TryPublishAsync(
             ReplicaReports.Current("q1") with { Stored = new() { Era = 1, Sequence = 1, Generation = cluster.Generation } });
     }
-
-    private Task<bool> ReportAsync(ExecutorDouble executor, NodeInspection inspection) => cluster.First.Bus.TrySendAsync(
-        new NodeInspected { Node = executor.Node, Incarnation = executor.Incarnation, Inspection = inspection }, SchedulerHost.HintQueue);
 
     private async Task ActAsync()
     {
@@ -147,7 +144,7 @@ internal sealed class PatchDay(SchedulerCluster cluster) : IAsyncDisposable
             await (message switch
             {
                 InspectNode { Roll: { } roll } query =>
-                    ReportAsync(executor, new() { Id = query.Id, RollCommand = await machine.Runner.ReadAsync(roll) }),
+                    executor.ReportAsync(new NodeInspection { Id = query.Id, RollCommand = await machine.Runner.ReadAsync(roll) }),
                 RunRollCommand run => machine.Runner.StartAsync(run),
                 RebootMachine reboot => machine.Runner.RebootAsync(reboot),
                 _ => Task.CompletedTask,

@@ -35,6 +35,9 @@ internal sealed class ExecutorDouble : IAsyncDisposable
     /// <summary>What it answers; null is silence. By default everything succeeds.</summary>
     public Func<OperateService, OperationEnded?> Answer { get; set; } = Succeed;
 
+    /// <summary>Its response to a query. Without one, the query goes to the <see cref="Inbox"/>.</summary>
+    public Func<InspectNode, NodeInspection?> Inspect { get; set; } = static _ => null;
+
     public static async Task<ExecutorDouble> StartAsync(SchedulerReplica replica, string node, string incarnation)
     {
         ExecutorDouble executor = new(new(node), new(incarnation), replica.Bus);
@@ -65,6 +68,9 @@ internal sealed class ExecutorDouble : IAsyncDisposable
     };
 
     public Task ReportAsync(OperationEnded report) => _bus.TryPublishAsync(report);
+
+    public Task ReportAsync(NodeInspection inspection) => _bus.TrySendAsync(
+        new NodeInspected { Node = Node, Incarnation = Incarnation, Inspection = inspection }, QueueNames.SchedulerHints);
 
     public Task ReportStatusAsync(ServiceName service, long epoch, string resource = "script:daemon") => _bus.TryPublishAsync(new ServiceStatusFailed
     {
@@ -99,6 +105,11 @@ internal sealed class ExecutorDouble : IAsyncDisposable
 
     private Task KeepAsync(object message, Delivery delivery, CancellationToken cancellationToken)
     {
+        if (message is InspectNode query && Inspect(query) is { } response)
+        {
+            return ReportAsync(response);
+        }
+
         Inbox.Enqueue(message);
         return Task.CompletedTask;
     }

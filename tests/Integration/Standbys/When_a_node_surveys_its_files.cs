@@ -55,8 +55,42 @@ public sealed class When_a_node_surveys_its_files : IDisposable
         Assert.Equal((true, false), (File.Exists($"{_root}/a.conf"), File.Exists(log)));
     }
 
-    private async Task<ResourceVerification> VerifyAsync(string command) =>
-        Assert.Single((await new StandbyVerifier((_, _) => false).RunAsync(Scope($"verify='{command}'")))!);
+    [SandboxFact]
+    public async Task A_move_is_verified_again_and_not_by_the_last_result()
+    {
+        StandbyVerifier verifier = new((_, _) => false);
+        NodeInspection examined = await verifier.AddAsync(new() { Id = "1" }, Scope($"verify='test -f {_root}/a.conf'"));
+        File.WriteAllText($"{_root}/a.conf", "a");
+
+        NodeInspection asked = await verifier.AddAsync(
+            new() { Id = "2", VerifiedServices = [new("service:web")] }, Scope($"verify='test -f {_root}/a.conf'"));
+
+        Assert.Equal((false, true), (examined.Verifications![0].HasPassed, asked.Verifications![0].HasPassed));
+    }
+
+    [Fact]
+    public async Task Owners_and_groups_have_the_names_that_the_system_gives_them()
+    {
+        File.WriteAllText($"{_root}/a.conf", "a");
+        string user = Environment.UserName;
+
+        NodeInspection response = await new DependencySurvey(new("n1")).AddAsync(new() { Id = "1" }, Scope($"compare='{_root}/a.conf'"));
+        NodeAccounts accounts = await NodeAccounts.FindAsync([user, "daemon", "quorate-absent"], [], default);
+        DependencyDigest file = Assert.Single(response.Dependencies!);
+        DependencyDigest[] named = await NodeAccounts.NameOwnersAsync([file with { Owner = $"{accounts.Users["daemon"]}:54321" }], default);
+
+        Assert.Equal(await PrintAsync("stat", "--format=%U:%G", $"{_root}/a.conf"), file.Owner);
+        Assert.Equal("daemon:54321", named[0].Owner);
+        Assert.Equal(
+            (await PrintAsync("id", "-Gn", user)).Split(' ').Order(StringComparer.Ordinal), accounts.Memberships[user].Split(", "));
+        Assert.DoesNotContain("quorate-absent", accounts.Memberships.Keys);
+    }
+
+    private static async Task<string> PrintAsync(string program, params string[] arguments) =>
+        (await NodePrograms.RunAsync(new(program, arguments), default)).Output.Trim();
+
+    private async Task<ResourceVerification> VerifyAsync(string command) => Assert.Single(
+        (await new StandbyVerifier((_, _) => false).AddAsync(new() { Id = "1" }, Scope($"verify='{command}'"))).Verifications!);
 
     private StandbyScope Scope(string attributes) =>
         new(Configuration(attributes), StandbyResource.On(Configuration(attributes), new("n1")), default);

@@ -46,6 +46,25 @@ public sealed class When_a_standby_is_examined
         Assert.Empty(NodeComparison.Of(Cluster, responses).Differences);
     }
 
+    [Theory]
+    [InlineData("file", "root:www", "root:root", "file a: present owned by root:www on n1, n2; present owned by root:root on n3")]
+    [InlineData("membership", "ssl, www", "www", "membership a: in ssl, www on n1, n2; in www on n3")]
+    [InlineData("membership", "www", null, null)]
+    public void Owners_and_groups_are_compared_by_name(string kind, string usual, string? third, string? text)
+    {
+        DependencyDigest Found(string names) => new()
+        {
+            Kind = kind, Name = "a", Value = kind == "file" ? "" : names, Owner = kind == "file" ? names : null,
+            Services = [ServiceName.Parse("web")],
+        };
+
+        ComparisonView view = NodeComparison.Of(Cluster, new[] { usual, usual, third }.Index().ToDictionary(
+            node => new NodeName($"n{node.Index + 1}"),
+            node => (NodeInspection?)new() { Id = "", Dependencies = node.Item is null ? [] : [Found(node.Item)] }));
+
+        Assert.Equal(text, view.Differences.SingleOrDefault()?.Text);
+    }
+
     [Fact]
     public void A_node_without_a_response_is_named_and_differs_in_nothing()
     {

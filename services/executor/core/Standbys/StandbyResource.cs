@@ -21,6 +21,10 @@ internal sealed record StandbyResource(ServiceDefinition Service, ResourceNode N
 
     public IEnumerable<KnownDaemon> Daemons => Units.Select(KnownDaemon.Of).OfType<KnownDaemon>();
 
+    /// <summary>The configured name of its unit, if that is installed and has no default verification.</summary>
+    public string? PlainUnit =>
+        Units is [{ Definition: not null }, ..] && Daemons.All(daemon => daemon.Verification is []) ? AgentCall.For(Node)?.Type : null;
+
     /// <summary>The configured command; null for the default.</summary>
     public string? Verification => IsOwn ? Node.Attributes.GetValueOrDefault("verify") : null;
 

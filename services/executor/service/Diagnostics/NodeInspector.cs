@@ -81,7 +81,7 @@ internal sealed class NodeInspector(
                 response, query, greeting, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token), cancellation);
         }
 
-        return (query.ConfigurationDigest ?? query.ComparedDigest) is { } digest
+        return (query.ConfigurationDigest ?? query.ComparedDigest ?? query.Verification?.ConfigurationDigest) is { } digest
             ? await CheckAsync(response, query, digest, cancellation) : response;
     }
 
@@ -95,6 +95,13 @@ internal sealed class NodeInspector(
             return response with { Incomplete = "the node cannot load the configuration" };
         }
 
+        if (query.Verification is { Services: var services })
+        {
+            return await _verifier.AddAsync(
+                response with { VerifiedServices = services },
+                new(read, StandbyResource.On(read, greeting.Node).Where(one => services.Contains(one.Service.Name)), timeout.Token));
+        }
+
         DateTimeOffset? now = parts.TimeOfDay?.GetUtcNow();
         StandbyScope scope = new(read, StandbyResource.On(read, greeting.Node), timeout.Token);
         Task<NodeInspection> compared = query.ComparedDigest is null ? Task.FromResult(response) : _dependencies.AddAsync(response, scope);
@@ -106,7 +113,7 @@ internal sealed class NodeInspector(
         // systemd serves one request at a time, so this one goes before those of the other checks.
         Task units = scope.ResourcesAsync();
         await units.WaitAsync(ChecksTimeout / 5, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Task<ResourceVerification[]?> verified = _verifier.RunAsync(scope);
+        Task<NodeInspection> verified = _verifier.AddAsync(response, scope);
         Task<InstallationProblem[]> local = LocalDataCheck.RunAsync(scope);
         Task<BlockedConnection[][]> connections = Task.WhenAll(
             ConnectionCheck.RunAsync(ConnectionCheck.ListFile, cancellation), parts.Quorum.CheckConnectionsAsync(cancellation));
@@ -118,7 +125,8 @@ internal sealed class NodeInspector(
         {
             BlockedConnections = [.. (await connections).SelectMany(blocked => blocked)],
             Problems = [.. response.Problems ?? [], .. await local],
-            Verifications = await verified,
+            Verifications = (await verified).Verifications,
+            PlainUnits = (await verified).PlainUnits,
             Dependencies = (await compared).Dependencies,
             DependenciesIncomplete = (await compared).DependenciesIncomplete,
         };

@@ -35,13 +35,15 @@ internal sealed class DependencySurvey(NodeName node)
         (ClusterConfiguration configuration, CancellationToken timeout) = (scope.Configuration, scope.Timeout);
         _files = null;
         StandbyResource[] resources = await scope.ResourcesAsync();
+        Task<NodeAccounts> lookup =
+            NodeAccounts.FindAsync(resources.SelectMany(one => one.Users), resources.SelectMany(one => one.Groups), timeout);
         InstalledPackages packages =
             await InstalledPackages.FindAsync(resources.SelectMany(one => one.Programs.Concat(one.Definitions)), timeout);
-        Dictionary<string, string> users = await NodePrograms.IdsAsync("passwd", resources.SelectMany(one => one.Users), timeout);
-        Dictionary<string, string> groups = await NodePrograms.IdsAsync("group", resources.SelectMany(one => one.Groups), timeout);
+        NodeAccounts accounts = await lookup;
 
         // The threads of the pool also renew the lease.
-        return await Task.Factory.StartNew(Read, timeout, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        return await NodeAccounts.NameOwnersAsync(
+            await Task.Factory.StartNew(Read, timeout, TaskCreationOptions.LongRunning, TaskScheduler.Default), timeout);
 
         DependencyDigest[] Read()
         {
@@ -63,7 +65,9 @@ internal sealed class DependencySurvey(NodeName node)
             return
             [
                 .. Named("package", names, name => packages.Versions[name].FirstOrDefault()),
-                .. Named("user", resource.Users, users.GetValueOrDefault), .. Named("group", resource.Groups, groups.GetValueOrDefault),
+                .. Named("user", resource.Users, accounts.Users.GetValueOrDefault),
+                .. Named("group", resource.Groups, accounts.Groups.GetValueOrDefault),
+                .. Named("membership", resource.Users, accounts.Memberships.GetValueOrDefault),
                 .. resource.Programs.Where(program => program.StartsWith('/') && !packages.Has(program)).SelectMany(files.OfProgram),
                 .. resource.PathsWith(names).Concat(names.SelectMany(name => packages.Files[name]))
                     .Where(path => path.StartsWith('/') && !IgnoredFiles.IsUsual(path)).SelectMany(files.Of),

@@ -1,10 +1,11 @@
 using System.Text;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Standbys;
+using Quorate.Hosting.Files;
 
 namespace Quorate.Executor.Service.Standbys;
 
-/// <summary>Digests files and directory trees, each only once. It blocks while it reads.</summary>
+/// <summary>Digests files and directory trees, each only once. It blocks while it reads, and gives owners as ids.</summary>
 internal sealed class FileSurvey(ServiceStorage storage, ContentDigests digests, CancellationToken cancellation)
 {
     private const int BytesMax = 16 << 20;
@@ -46,7 +47,8 @@ internal sealed class FileSurvey(ServiceStorage storage, ContentDigests digests,
             {
                 null => [Unread(path, "a link loop")],
                 var real when storage.IsBelow(real) => link is null ? [] : [Digest(path, Encoding.UTF8.GetBytes(link))],
-                var real when File.Exists(real) => [Read(path, real) with { Mode = (int)File.GetUnixFileMode(real) }],
+                var real when File.Exists(real) && FileStatus.Of(real) is { } file =>
+                    [Read(path, real, file.Size) with { Mode = (int)file.Permissions, Owner = $"{file.Owner}:{file.Group}" }],
                 var real when !Directory.Exists(real) => link is null ? [] : [Digest(path, "a broken link"u8)],
                 var real when isRoot || link is null => Directory.EnumerateFileSystemEntries(real).Take(FilesMax + 1)
                     .Select(entry => Path.Combine(path, Path.GetFileName(entry))).Where(entry => !IgnoredFiles.IsUsual(entry)).ToArray()
@@ -65,10 +67,10 @@ internal sealed class FileSurvey(ServiceStorage storage, ContentDigests digests,
     }
 
     /// <summary>A pipe, a socket and a device have no length, and are not opened.</summary>
-    private DependencyDigest Read(string path, string real) => new FileInfo(real).Length switch
+    private DependencyDigest Read(string path, string real, ulong length) => length switch
     {
         0 => Digest(path, []),
-        > BytesMax and var length => Unread(path, $"too large (over {BytesMax >> 20} MiB)") with { Value = $"{length}" },
+        > BytesMax => Unread(path, $"too large (over {BytesMax >> 20} MiB)") with { Value = $"{length}" },
         _ => Digest(path, File.ReadAllBytes(real)),
     };
 

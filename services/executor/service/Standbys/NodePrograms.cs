@@ -41,15 +41,6 @@ internal static class NodePrograms
         return string.Join('\n', outputs);
     }
 
-    /// <summary>The id of each user or group that exists.</summary>
-    /// <param name="database"><c>passwd</c> or <c>group</c>.</param>
-    /// <param name="names">To look up.</param>
-    /// <param name="cancellation">Ends it.</param>
-    public static async Task<Dictionary<string, string>> IdsAsync(
-        string database, IEnumerable<string> names, CancellationToken cancellation) =>
-        (await QueryAsync(["getent", database], names, cancellation)).Split('\n').Select(line => line.Split(':'))
-            .Where(fields => fields.Length > 2).DistinctBy(fields => fields[0]).ToDictionary(fields => fields[0], fields => fields[2]);
-
     /// <summary>Adds what systemd says of the units. A node without systemd has none.</summary>
     public static async Task<StandbyResource[]> WithUnitsAsync(IEnumerable<StandbyResource> resources, CancellationToken cancellation)
     {

@@ -12,16 +12,35 @@ namespace Quorate.Executor.Service.Standbys;
 internal sealed class StandbyVerifier(Func<ServiceDefinition, string, bool> isManaged)
 {
     private const int ParallelMax = 2;
+    private const int ExaminationNiceness = 19;
 
     /// <summary>No command begins after this time. The others keep their last result, and come first in the next examination.</summary>
     private static readonly TimeSpan StartsTimeMax = TimeSpan.FromSeconds(5);
 
-    private readonly SingleRun _run = new();
-    private Dictionary<string, Known> _known = [];
+    private readonly SingleRun _examination = new();
+    private readonly SingleRun _move = new();
+    private readonly ConcurrentDictionary<string, Known> _known = [];
 
-    /// <summary>Null if the units could not be read in time.</summary>
-    public async Task<ResourceVerification[]?> RunAsync(StandbyScope scope) =>
-        (await _run.TryAsync(() => VerifyAsync(scope), scope.Timeout)).Result;
+    /// <summary>Adds nothing if the units could not be read in time.</summary>
+    /// <param name="response">With <see cref="NodeInspection.VerifiedServices"/>, it waits for no examination.</param>
+    /// <param name="scope">The resources of those services, or of all.</param>
+    public async Task<NodeInspection> AddAsync(NodeInspection response, StandbyScope scope)
+    {
+        bool isExamination = response.VerifiedServices is null;
+        (ResourceVerification[]? results, _) =
+            await (isExamination ? _examination : _move).TryAsync(() => VerifyAsync(scope, isExamination), scope.Timeout);
+        return results is null ? response : response with
+        {
+            Verifications = results,
+            PlainUnits =
+            [
+                .. from resource in await scope.ResourcesAsync()
+                   let unit = resource.PlainUnit
+                   where unit is not null
+                   select new PlainUnit { Service = resource.Service.Name, Unit = unit },
+            ],
+        };
+    }
 
     private static IEnumerable<Check> ChecksOf(StandbyResource resource) => resource.Verification switch
     {
@@ -33,12 +52,12 @@ internal sealed class StandbyVerifier(Func<ServiceDefinition, string, bool> isMa
              select new Check(resource, unit, command),
     };
 
-    private static async Task<FenceAgentExit> RunIsolatedAsync(Check check, ServiceStorage storage, CancellationToken timeout)
+    private static async Task<FenceAgentExit> RunIsolatedAsync(Check check, ServiceStorage storage, int niceness, CancellationToken timeout)
     {
         using StreamReader script = new(typeof(StandbyVerifier).Assembly.GetManifestResourceStream("sandbox.sh") ?? Stream.Null);
         ProcessStartInfo start = new("nice",
         [
-            "-n19", "unshare", "--mount", "--propagation=slave", "--ipc", "--pid", "--mount-proc", "--kill-child",
+            $"-n{niceness}", "unshare", "--mount", "--propagation=slave", "--ipc", "--pid", "--mount-proc", "--kill-child",
             "bash", "-c", await script.ReadToEndAsync(timeout), "sandbox", string.Join('\n', storage.MountPoints),
             string.Join('\n', check.Resource.Storage), string.Join('\n', check.Unit?.RuntimeDirectories ?? []), .. check.Command,
         ]);
@@ -53,7 +72,7 @@ internal sealed class StandbyVerifier(Func<ServiceDefinition, string, bool> isMa
             ? exit with { Code = VerificationJudge.NoSandbox } : exit;
     }
 
-    private async Task<ResourceVerification[]> VerifyAsync(StandbyScope scope)
+    private async Task<ResourceVerification[]> VerifyAsync(StandbyScope scope, bool isExamination)
     {
         (ClusterConfiguration configuration, CancellationToken timeout) = (scope.Configuration, scope.Timeout);
         Check[] checks = [.. (await scope.ResourcesAsync()).Where(one => !isManaged(one.Service, one.Node.Label)).SelectMany(ChecksOf)];
@@ -61,26 +80,29 @@ internal sealed class StandbyVerifier(Func<ServiceDefinition, string, bool> isMa
         VerificationJudge judge = new(
             storage.Contains, path => path.Split('/') is [_, var top, _, ..] && Directory.Exists($"/{top}"),
             StandbyResource.AddressesOf(configuration));
-        ConcurrentDictionary<string, Known> known = new(_known.IntersectBy(checks.Select(check => check.Key), pair => pair.Key));
+        foreach (string unused in isExamination ? _known.Keys.Except(checks.Select(check => check.Key)) : [])
+        {
+            _known.TryRemove(unused, out _);
+        }
+
         long began = Stopwatch.GetTimestamp();
         await Parallel.ForEachAsync(
             checks.DistinctBy(check => check.Key)
-                .OrderBy(check => known.GetValueOrDefault(check.Key) is { HasPassed: not false } last ? last.At : 0)
+                .OrderBy(check => _known.GetValueOrDefault(check.Key) is { HasPassed: not false } last ? last.At : 0)
                 .TakeWhile(_ => Stopwatch.GetElapsedTime(began) < StartsTimeMax),
             new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = timeout },
             async (check, token) =>
             {
-                FenceAgentExit exit = await RunIsolatedAsync(check, storage, token);
+                FenceAgentExit exit = await RunIsolatedAsync(check, storage, isExamination ? ExaminationNiceness : 0, token);
                 string? configured = check.Resource.Verification is [_, ..] line ? line : null;
                 (bool? hasPassed, string reason) =
                     judge.Decide(configured ?? string.Join(' ', check.Command), configured is null, exit.Code, exit.Output);
-                known[check.Key] = new(hasPassed, reason, Stopwatch.GetTimestamp());
+                _known[check.Key] = new(hasPassed, reason, Stopwatch.GetTimestamp());
             });
-        _known = new(known);
         return
         [
             .. from check in checks
-               let result = known.GetValueOrDefault(check.Key) ?? new(null, "its turn comes in a later examination", 0)
+               let result = _known.GetValueOrDefault(check.Key) ?? new(null, "its turn comes in a later examination", 0)
                select new ResourceVerification
                {
                    Service = check.Resource.Service.Name, Resource = check.Resource.Node.Label,

@@ -53,7 +53,7 @@ internal static class StrandedServices
 
         if (isHere && planned.Node is { } target && target != node && service.FailsOn?.Contains(target) == true)
         {
-            return $"{service.Name} would move to {target}, where its verification fails. Repair that, and run: quorate doctor";
+            return $"{service.Name} would move to {target}, where its verification fails. See why with: quorate doctor";
         }
 
         return planned.Action == "stop"

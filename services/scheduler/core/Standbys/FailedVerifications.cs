@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
-using Quorate.Scheduler.Core.Placement;
-using Quorate.Scheduler.Core.Placement.Rules;
 
 namespace Quorate.Scheduler.Core.Standbys;
 
@@ -23,21 +21,32 @@ internal static class FailedVerifications
 
     /// <summary>The events for the services whose record disagrees with the results of a node.</summary>
     public static IEnumerable<(ServiceName, ServiceEvent)> EventsOf(
-        NodeName node, IEnumerable<ResourceVerification> results, IEnumerable<ServiceRecord> records)
+        NodeName node, NodeInspection response, IEnumerable<ServiceRecord> records)
     {
-        ILookup<ServiceName, string> failures =
-            results.Where(one => one.HasPassed == false).ToLookup(one => one.Service, one => one.Reason);
+        ILookup<ServiceName, ResourceVerification> results = (response.Verifications ?? []).ToLookup(one => one.Service);
+        ILookup<ServiceName, string> plain = (response.PlainUnits ?? []).ToLookup(one => one.Service, one => one.Unit);
         return from record in records
-               let failure = failures[record.Name].FirstOrDefault()
-               where failure != record.FailsOn?.FirstOrDefault(known => known.Node == node)?.Reason
-               select (record.Name, (ServiceEvent)new ServiceEvent.Verified(node, failure));
+               where response.VerifiedServices?.Contains(record.Name) != false
+               let failure = results[record.Name].FirstOrDefault(one => one.HasPassed == false)?.Reason
+               // A node that lacks the units says nothing about them.
+               let hasNewUnits = (plain.Contains(record.Name) || results.Contains(record.Name))
+                   && !plain[record.Name].SequenceEqual(record.PlainUnits ?? [])
+               where hasNewUnits || failure != record.FailsOn?.FirstOrDefault(known => known.Node == node)?.Reason
+               select (record.Name, (ServiceEvent)new ServiceEvent.Verified(node, failure)
+               {
+                   PlainUnits = hasNewUnits ? [.. plain[record.Name]] : null,
+               });
     }
 
     public static Decision OnVerified(Draft draft, ServiceEvent.Verified result)
     {
         IReadOnlyList<FailedVerification>? others = Without(draft.Next, result.Node);
-        draft.Next = draft.Next with { FailsOn = result.Failure is { } reason ? [.. others ?? [], new(result.Node, reason)] : others };
-        return draft.Done($"its verification {(result.Failure is null ? "no longer fails" : "fails")} on {result.Node}");
+        draft.Next = draft.Next with
+        {
+            FailsOn = result.Failure is { } reason ? [.. others ?? [], new(result.Node, reason)] : others,
+            PlainUnits = result.PlainUnits is [] ? null : result.PlainUnits ?? draft.Next.PlainUnits,
+        };
+        return draft.Done($"{(result.Failure is null ? "no verification fails" : "its verification fails")} on {result.Node}");
     }
 
     public static IReadOnlyList<FailedVerification>? Without(ServiceRecord record, NodeName node) =>
@@ -46,20 +55,11 @@ internal static class FailedVerifications
     /// <summary>Why a relocation needs force: its target fails, or it has none and every candidate does. Otherwise null.</summary>
     public static string? RefusalOf(ServiceSituation situation, NodeName? target)
     {
-        if (situation is not { Service: { FailsOn: not null } service, Definition: { } definition })
-        {
-            return null;
-        }
-
-        NodeName[] candidates = target is { } named ? [named] :
-        [
-            .. situation.Membership.Nodes.Select(node => node.Name).Where(node => node != service.Owner
-                && FailoverDomainScore.Of(node, definition, situation.Configuration, situation.Membership, service) != Score.Illegal
-                && NodeBans.Find(service, node, situation.Now) is null),
-        ];
+        ServiceRecord service = situation.Service;
+        NodeName[] candidates = service.FailsOn is null ? [] : MoveTargets.Candidates(situation, target);
         return candidates is [var first, ..] && Array.TrueForAll(candidates, node => ReasonOn(service, node) is not null)
             ? $"its verification fails on {string.Join(" and ", candidates)}: {ReasonOn(service, first)}. "
-                + "Repair that and run quorate doctor, or relocate it with --force (isForced in the API)"
+                + "Repair that, or relocate it with --force (isForced in the API)"
             : null;
     }
 }

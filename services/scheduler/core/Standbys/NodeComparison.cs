@@ -12,10 +12,12 @@ internal static class NodeComparison
 {
     public const string Missing = "missing";
 
+    private const string Membership = "membership";
+
     /// <summary>The write bits are not compared, because they vary with the umask.</summary>
     private const int ReadAndExecute = 0b101_101_101;
 
-    private static readonly string[] Kinds = ["package", "user", "group", "file"];
+    private static readonly string[] Kinds = ["package", "user", "group", Membership, "file"];
 
     /// <param name="configuration">The one that the nodes were asked about.</param>
     /// <param name="responses">Of the online nodes; null for one that did not respond.</param>
@@ -35,7 +37,9 @@ internal static class NodeComparison
             group (Node: response.Key, Found: found) by (Service: service, found.Kind, found.Name)).ToList();
         IEnumerable<DifferenceView> differences =
             from same in compared
-            let nodes = Variants([.. eligible[same.Key.Service].Where(IsCompared)], same.DistinctBy(one => one.Node).ToDictionary())
+            let found = same.DistinctBy(one => one.Node).ToDictionary()
+            // A missing user is reported once, not also for its groups.
+            let nodes = Variants([.. eligible[same.Key.Service].Where(same.Key.Kind == Membership ? found.ContainsKey : IsCompared)], found)
             where nodes is not null
             group (same.Key.Service, Nodes: nodes) by (same.Key.Kind, same.Key.Name, Text: Describe(nodes)) into shared
             orderby Array.IndexOf(Kinds, shared.Key.Kind), shared.Key.Name
@@ -69,7 +73,8 @@ internal static class NodeComparison
         string ValueOf(DependencyDigest one) => isLiteral ? one.Value : one.Likeness ?? one.Value;
         List<string> values = [.. read.CountBy(ValueOf).OrderByDescending(same => same.Value).Select(same => same.Key)];
         bool areModesEqual = read.DistinctBy(one => one.Mode & ReadAndExecute).Count() <= 1;
-        if (read.Length == nodes.Length && values.Count <= 1 && areModesEqual)
+        bool areOwnersEqual = read.DistinctBy(one => one.Owner).Count() <= 1;
+        if (read.Length == nodes.Length && values.Count <= 1 && areModesEqual && areOwnersEqual)
         {
             return null;
         }
@@ -79,7 +84,9 @@ internal static class NodeComparison
             null => Missing,
             { Problem: { } problem } => problem,
             { Kind: "file" } file => (values.Count == 1 ? "present" : $"variant {values.IndexOf(ValueOf(file)) + 1}")
-                + (areModesEqual || file.Mode is not { } mode ? "" : $" with mode {Convert.ToString(mode, 8)}"),
+                + (areModesEqual || file.Mode is not { } mode ? "" : $" with mode {Convert.ToString(mode, 8)}")
+                + (areOwnersEqual || file.Owner is null ? "" : $" owned by {file.Owner}"),
+            { Kind: Membership } groups => $"in {groups.Value}",
             var other => other.Kind == "package" ? other.Value : $"id {other.Value}",
         });
     }

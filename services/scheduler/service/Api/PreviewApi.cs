@@ -4,6 +4,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Maintenance;
 
@@ -21,7 +22,7 @@ internal static class PreviewApi
         .WithSummary("Simulates one service, node or cluster command. Changes nothing.");
 
     private static async Task<Results<Ok<CommandPreview>, BadRequest<ProblemDetails>, NotFound<ProblemDetails>>> GetAsync(
-        Simulation simulation, ClusterQueries queries, ReadinessQuery readiness, CancellationToken ct,
+        Simulation simulation, ClusterQueries queries, ReadinessQuery readiness, TargetVerifier targets, CancellationToken ct,
         string? command = null, string? service = null, string? node = null, string? allowsRestart = null)
     {
         NodeName? target = string.IsNullOrEmpty(node) ? null : new NodeName(node);
@@ -42,6 +43,8 @@ internal static class PreviewApi
             Target = target,
             ChangeMembership = membership => After(command, target, membership),
         };
+        await (request.Command is var (kind, moved) ? targets.BeforePreviewAsync(moved, kind, target, ct)
+            : command == OrderName.Drain && target is { } leaving ? targets.BeforeDrainAsync(leaving, ct) : Task.CompletedTask);
         (SimulationView? view, string problem, bool isUnknownName) = await simulation.RunAsync(request, ct);
         if (view is null)
         {

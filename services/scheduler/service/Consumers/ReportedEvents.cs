@@ -63,8 +63,9 @@ internal sealed class ReportedEvents(
                 await CopyReports.FindStraysAsync(work, survey),
             // A finding names its search, so it counts even if a later inventory has overtaken it.
             CopiesSearched search => CopyReports.EventsOf(search),
-            NodeInspected { Inspection.Verifications: { } results } response =>
-                FailedVerifications.EventsOf(response.Node, results, (await work.ReadAllAsync()).Select(row => row.Record)),
+            NodeInspected { Inspection: { Verifications: not null } results } response => FailedVerifications.EventsOf(
+                response.Node, results,
+                (await (results.VerifiedServices is { } some ? work.ReadScopeAsync(some) : work.ReadAllAsync())).Select(row => row.Record)),
             _ => [],
         };
 

@@ -92,7 +92,7 @@ internal sealed class DoctorQuery(
             .WaitAsync(SaveTimeout, time, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         static NodeInspection? WithoutStandby(NodeInspection? response) =>
-            response is null ? null : response with { Dependencies = null, Verifications = null };
+            response is null ? null : response with { Dependencies = null, Verifications = null, PlainUnits = null };
     }
 
     private async Task<DoctorView> ExamineAsync(CancellationToken ct)

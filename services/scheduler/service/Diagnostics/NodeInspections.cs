@@ -31,11 +31,17 @@ internal sealed class NodeInspections(
     public static string NewId() => Guid.NewGuid().ToString("N");
 
     /// <summary>The response; null if the node is offline, has sent no inventory yet, or does not respond in time.</summary>
-    public async Task<NodeInspection?> AskAsync(NodeView node, InspectNode query, TimeSpan timeout, CancellationToken ct)
+    public async Task<NodeInspection?> AskAsync(NodeView node, InspectNode query, TimeSpan timeout, CancellationToken ct) =>
+        node is { State: NodeState.Online, Incarnation: { } incarnation }
+            ? await AskAsync(node.Name, incarnation, query, timeout, ct) : null;
+
+    /// <summary>The same for a node that is known to be online.</summary>
+    public async Task<NodeInspection?> AskAsync(
+        NodeName node, Incarnation incarnation, InspectNode query, TimeSpan timeout, CancellationToken ct)
     {
-        if (node is not { State: NodeState.Online, Incarnation: { } incarnation } || await ReadAsync(
+        if (await ReadAsync(
             "SELECT node FROM scheduler_inspectable WHERE node = @name AND incarnation = @incarnation",
-            new { name = node.Name.Value, incarnation = incarnation.Value }, ct) is null)
+            new { name = node.Value, incarnation = incarnation.Value }, ct) is null)
         {
             return null;
         }
@@ -44,7 +50,7 @@ internal sealed class NodeInspections(
         for (int poll = 0, pause = PollFirstMilliseconds; Stopwatch.GetElapsedTime(began) < timeout; poll++)
         {
             if (poll % PollsPerSend == 0
-                && await bus.AskAsync(query, QueueNames.ToExecutor(node.Name, incarnation), ct) != SendOutcome.Sent)
+                && await bus.AskAsync(query, QueueNames.ToExecutor(node, incarnation), ct) != SendOutcome.Sent)
             {
                 return null;
             }
@@ -53,7 +59,7 @@ internal sealed class NodeInspections(
             pause = Math.Min(2 * pause, PollMaxMilliseconds);
             if (await ReadAsync(
                 "SELECT document FROM scheduler_inspection WHERE id = @Id AND node = @name",
-                new { query.Id, name = node.Name.Value }, ct) is { } document)
+                new { query.Id, name = node.Value }, ct) is { } document)
             {
                 return JsonSerializer.Deserialize<NodeInspection>(document, SchedulerJson.Options);
             }

@@ -3,12 +3,13 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Service.Api;
+using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Maintenance;
 
 /// <summary>Examines an operator's drain before the quorum service gets it. One instance serves one command.</summary>
-internal sealed class DrainAdmission(ReadinessQuery readiness, ClusterQueries queries, UnitOfWorkFactory units)
+internal sealed class DrainAdmission(ReadinessQuery readiness, ClusterQueries queries, TargetVerifier targets, UnitOfWorkFactory units)
 {
     private ClusterView? _before;
 
@@ -23,6 +24,7 @@ internal sealed class DrainAdmission(ReadinessQuery readiness, ClusterQueries qu
             return;
         }
 
+        await (command.IsForced == true ? Task.CompletedTask : targets.BeforeDrainAsync(command.Node, ct));
         _before = await (command.IsForced == true ? queries.ClusterAsync(ct) : readiness.StatusAsync(ct));
         if (command.IsForced != true
             && (await readiness.ReadAsync(_before, command.Node, command.AllowsRestart == true, ct)).Obstacles is [_, ..] obstacles)

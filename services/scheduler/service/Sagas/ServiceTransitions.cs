@@ -6,9 +6,11 @@ using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Standbys;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Deadlines;
+using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Store;
 
@@ -17,7 +19,7 @@ namespace Quorate.Scheduler.Service.Sagas;
 /// <summary>The path of every transition: open the sagas, raise events on the state machine, and commit them as one batch.</summary>
 internal sealed class ServiceTransitions(
     ServiceStateMachine machine, ConfigurationHolder configuration, ArbiterLooks looks, EvaluationSignals signals,
-    OperationProgress progress, DatabaseSpeed speed, TimeProvider time, ILogger<ServiceTransitions> logger)
+    OperationProgress progress, DatabaseSpeed speed, TimeProvider time, ILogger<ServiceTransitions> logger, WaitingMoves? moves = null)
 {
     /// <summary>Makes a saga of a loaded row.</summary>
     public ServiceSaga Open(StoredService stored, MembershipView membership, ClusterConfiguration? plannedBy = null)
@@ -43,13 +45,14 @@ internal sealed class ServiceTransitions(
     }
 
     /// <summary>Makes a saga of a locked row, with everything that a command or report needs. MassTransit then raises the event.</summary>
-    public async Task<ServiceSaga> OpenAsync(ISchedulerTransaction work, StoredService stored, object message, bool isExpired)
+    public async Task<ServiceSaga> OpenAsync(
+        ISchedulerTransaction work, StoredService stored, object message, bool isExpired, bool verifiesTargets = true)
     {
         IReadOnlyList<SagaInput> inputs = message switch
         {
             OperationEnded report => [InputOf(report)],
             ServiceStatusFailed report => [new($"status of {report.Resource} on {report.Node}", new ServiceEvent.StatusFailed(report))],
-            IServiceCommand command => await TakeAsync(work, stored, command, isExpired),
+            IServiceCommand command => await TakeAsync(work, stored, command, isExpired, verifiesTargets),
             _ => throw new ArgumentOutOfRangeException(nameof(message), message.GetType().Name, "not an event of a service"),
         };
         ServiceSaga saga = Open(stored, inputs.Count == 0 ? MembershipView.Empty : await looks.ReadVerifiedAsync(work));
@@ -96,14 +99,15 @@ internal sealed class ServiceTransitions(
             return false;
         }
 
-        await SaveAsync(work, [await DecideAsync(work, stored, move)]);
+        await SaveAsync(work, [await DecideAsync(work, stored, move, verifiesTargets: true)]);
         return true;
     }
 
     /// <summary>Decides on a stored command without waiting for its message. The caller has locked the row, and saves the saga.</summary>
-    public async Task<ServiceSaga> DecideAsync(ISchedulerTransaction work, StoredService stored, object command)
+    public async Task<ServiceSaga> DecideAsync(
+        ISchedulerTransaction work, StoredService stored, object command, bool verifiesTargets = false)
     {
-        ServiceSaga saga = await OpenAsync(work, stored, command, isExpired: false);
+        ServiceSaga saga = await OpenAsync(work, stored, command, isExpired: false, verifiesTargets);
         foreach (SagaInput input in saga.Inputs)
         {
             await RaiseAsync(saga, input);
@@ -137,7 +141,7 @@ internal sealed class ServiceTransitions(
 
     /// <summary>A postponed command stays accepted. One with a deadline does not wait, because the deadline is not stored.</summary>
     private async Task<IReadOnlyList<SagaInput>> TakeAsync(
-        ISchedulerTransaction work, StoredService stored, IServiceCommand command, bool isExpired)
+        ISchedulerTransaction work, StoredService stored, IServiceCommand command, bool isExpired, bool verifiesTargets)
     {
         if (await CommandAdmission.AdmitAsync(work, command, isExpired, time.GetUtcNow()) is not { } row)
         {
@@ -148,7 +152,24 @@ internal sealed class ServiceTransitions(
             && CommandPostponement.Applies(
                 Open(stored, await looks.ReadVerifiedAsync(work)).Situation, ServiceCommands.KindOf(row.Command),
                 ServiceCommands.NodeOf(command), DateTimeOffset.FromUnixTimeMilliseconds(row.RequestedAt));
-        return waits ? [] : await CommandAdmission.TakeThroughAsync(work, row);
+        return waits || (verifiesTargets && await TryAwaitTargetsAsync(work, stored, command, row))
+            ? [] : await CommandAdmission.TakeThroughAsync(work, row);
+    }
+
+    /// <summary>True if the command stays accepted until its targets have verified the service.</summary>
+    private async Task<bool> TryAwaitTargetsAsync(
+        ISchedulerTransaction work, StoredService stored, IServiceCommand command, OperationRow row)
+    {
+        (CommandKind kind, NodeName? node) = (ServiceCommands.KindOf(row.Command), ServiceCommands.NodeOf(command));
+        if (moves is null || stored.Parked is not null
+            || !MoveTargets.IsConcerned(stored.Record, configuration.Current.FindService(command.Service), kind, node, row.Argument)
+            || MoveTargets.Of(Open(stored, await looks.ReadVerifiedAsync(work)).Situation, kind, node, row.Argument) is not [_, ..] targets)
+        {
+            return false;
+        }
+
+        work.OnCommitted(() => moves.Add(new(command, targets)));
+        return true;
     }
 
     private static SagaInput InputOf(OperationEnded report) => new(

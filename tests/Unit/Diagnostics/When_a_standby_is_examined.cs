@@ -5,6 +5,7 @@ using Quorate.Contracts.Views;
 using Quorate.Executor.Core.Standbys;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
+using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Core.Standbys;
 
 namespace Quorate.Tests.Unit.Diagnostics;
@@ -63,6 +64,20 @@ public sealed class When_a_standby_is_examined
             node => (NodeInspection?)new() { Id = "", Dependencies = node.Item is null ? [] : [Found(node.Item)] }));
 
         Assert.Equal(text, view.Differences.SingleOrDefault()?.Text);
+    }
+
+    [Theory]
+    [InlineData(StandbyExamination.Difference, null, false)]
+    [InlineData(StandbyExamination.Difference, "n1", true)]
+    [InlineData(StandbyExamination.Verification, "n1", true)]
+    public void A_lasting_difference_causes_no_further_examinations(string check, string? node, bool isDue)
+    {
+        Examination examination = new(DateTimeOffset.UnixEpoch)
+        {
+            Findings = [new() { Severity = "warning", Check = check, Text = "", Node = node is null ? null : new NodeName(node) }],
+        };
+
+        Assert.Equal(isDue, examination.IsInspectionDue("changed", DateTimeOffset.UnixEpoch.AddMinutes(14)));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using System.Text;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Scheduler.Core.Diagnostics;
+using Quorate.Scheduler.Core.Standbys;
 
 namespace Quorate.Scheduler.Core.Findings;
 
@@ -48,8 +49,9 @@ internal sealed record Examination(DateTimeOffset InspectedAt)
         Devices?.Select(one => one.IsUp == false && !IsFailing(one.Device, cluster) ? one with { IsUp = true } : one).ToArray();
 
     /// <summary>An inspection runs agents on every node, so it is repeated soon only to see whether a problem has ended.</summary>
+    /// <remarks>A difference between nodes can last for months, and affects no decision. A failed comparison names its node.</remarks>
     public bool IsInspectionDue(string digest, DateTimeOffset now) => (now - InspectedAt).Duration()
-        >= (Findings.All(finding => finding.Check == NodeLoss) ? Interval
+        >= (Findings.All(finding => finding is { Check: NodeLoss } or { Check: StandbyExamination.Difference, Node: null }) ? Interval
             : digest == InspectedDigest ? IntervalWithProblems : IntervalAfterChange);
 
     private static bool IsFailing(string? device, ClusterView cluster) =>

@@ -20,11 +20,16 @@ internal sealed class ConfigurationDifferences(ILogger<ConfigurationDifferences>
     private string _inForce = "";
 
     /// <summary>What differs for the services that run, or ran last, by an older one; none, without any work, while everything runs by the configuration in force.</summary>
-    public async Task<ImmutableDictionary<ServiceName, ServiceChange>> FindAsync(
-        UnitOfWork work, ClusterConfiguration current, IEnumerable<ServiceRecord> services, CancellationToken ct)
+    public Task<ImmutableDictionary<ServiceName, ServiceChange>> FindAsync(
+        UnitOfWork work, ClusterConfiguration current, IEnumerable<ServiceRecord> services, CancellationToken ct) =>
+        FindInAsync(StoredIn(work, ct), current, services);
+
+    /// <summary>The same for any store. <paramref name="find"/> returns the configuration with a digest, or null.</summary>
+    public async Task<ImmutableDictionary<ServiceName, ServiceChange>> FindInAsync(
+        Func<string, Task<ClusterConfiguration?>> find, ClusterConfiguration current, IEnumerable<ServiceRecord> services)
     {
         List<ServiceRecord> records = [.. services];
-        Func<ServiceRecord, ServiceChange?> changeOf = await ChangeOfAsync(work, current, records, ct);
+        Func<ServiceRecord, ServiceChange?> changeOf = await ChangeOfAsync(find, current, records);
         ImmutableDictionary<ServiceName, ServiceChange>.Builder changes = ImmutableDictionary.CreateBuilder<ServiceName, ServiceChange>();
         foreach (ServiceRecord record in records)
         {
@@ -37,15 +42,22 @@ internal sealed class ConfigurationDifferences(ILogger<ConfigurationDifferences>
     }
 
     /// <summary>The same as a question that can be asked of each of these services again, once more has become of it.</summary>
-    public async Task<Func<ServiceRecord, ServiceChange?>> ChangeOfAsync(
-        UnitOfWork work, ClusterConfiguration current, IEnumerable<ServiceRecord> services, CancellationToken ct)
+    public Task<Func<ServiceRecord, ServiceChange?>> ChangeOfAsync(
+        UnitOfWork work, ClusterConfiguration current, IEnumerable<ServiceRecord> services, CancellationToken ct) =>
+        ChangeOfAsync(StoredIn(work, ct), current, services);
+
+    private static Func<string, Task<ClusterConfiguration?>> StoredIn(UnitOfWork work, CancellationToken ct) =>
+        async digest => (await ConfigurationStore.FindAsync(work, digest, ct))?.Read();
+
+    private async Task<Func<ServiceRecord, ServiceChange?>> ChangeOfAsync(
+        Func<string, Task<ClusterConfiguration?>> find, ClusterConfiguration current, IEnumerable<ServiceRecord> services)
     {
         Begin(current);
         Dictionary<string, (ClusterConfiguration Before, ConfigurationDelta Delta)> compared = [];
         foreach (string digest in services.Select(record => record.ComparedBy).OfType<string>()
             .Where(digest => digest != current.Digest).Distinct())
         {
-            if (await CompareAsync(work, digest, current, ct) is { } known)
+            if (await CompareAsync(find, digest, current) is { } known)
             {
                 compared[digest] = known;
             }
@@ -66,13 +78,13 @@ internal sealed class ConfigurationDifferences(ILogger<ConfigurationDifferences>
     }
 
     private async Task<(ClusterConfiguration Before, ConfigurationDelta Delta)?> CompareAsync(
-        UnitOfWork work, string digest, ClusterConfiguration current, CancellationToken ct)
+        Func<string, Task<ClusterConfiguration?>> find, string digest, ClusterConfiguration current)
     {
         if (_compared.TryGetValue(digest, out (ClusterConfiguration, ConfigurationDelta) known))
         {
             return known;
         }
-        if ((await ConfigurationStore.FindAsync(work, digest, ct))?.Read() is not { } before)
+        if (await find(digest) is not { } before)
         {
             // Only a database that was restored without it: the service runs on as it is until it is started anew.
             logger.OldConfigurationUnknown(digest);

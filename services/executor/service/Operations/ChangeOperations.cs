@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Trees;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Deltas;
 using Quorate.Model.Holdings;
 using Quorate.Model.Resources;
@@ -121,7 +122,9 @@ internal sealed class ChangeOperations(LocalService service, ActorContext contex
             turn.SetResult(renaming);
             return renaming;
         });
-        if ((isQueued ? await await turn.Task.WaitAsync(cancellation) : OperationResult.Refused($"{oldName} is busy")) is { } refused)
+        OperationResult? refused =
+            isQueued ? await await turn.Task.RelayAsync().WaitAsync(cancellation) : OperationResult.Refused($"{oldName} is busy");
+        if (refused is not null)
         {
             return refused;
         }

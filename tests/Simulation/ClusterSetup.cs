@@ -1,5 +1,6 @@
 using Quorate.Model.Configuration;
 using Quorate.Tests.Simulation.Clones;
+using Quorate.Tests.Simulation.Edits;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Leasing;
 
@@ -12,7 +13,9 @@ internal sealed record ClusterSetup(ClusterConfiguration Configuration, bool IsS
     public static ClusterSetup Draw(World world)
     {
         bool isSelfFencing = world.Chance.PerThousand(550);
-        ClusterConfiguration plain = RandomConfiguration.Of(world.Chance, hasDevices: world.Chance.PerThousand(isSelfFencing ? 300 : 650));
+        bool hasDevices = world.Chance.PerThousand(isSelfFencing && !world.HasEdits ? 300 : 650);
+        ClusterConfiguration plain = RandomConfiguration.Of(world.Chance, hasDevices);
+        plain = world.HasEdits ? EditedConfiguration.Draw(world.Chance, plain) : plain;
         if (world.HasChangingTerms)
         {
             return new(TermChanges.With(plain, ttl: 2_000, rideThrough: 4_000), isSelfFencing, Ttl: 2_000, QuorumReplicas: 3);

@@ -333,7 +333,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
     /// <summary>Each scheduler gets it when it is started again; for a while the two have different versions.</summary>
     private void ChangeConfiguration()
     {
-        cluster.ChangeConfiguration();
+        (cluster.Editor is { } editor ? editor.Inject : (Action)cluster.ChangeConfiguration)();
         for (int index = 0; index < 2; index++)
         {
             int which = index;
@@ -380,7 +380,8 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         Hang(machine, duration);
     }
 
-    public void Hang(NodeMachine machine, int duration) => cluster.Services.ToList().ForEach(service => machine.Hang(service, duration));
+    public void Hang(NodeMachine machine, int duration) =>
+        cluster.KnownServices.ToList().ForEach(service => machine.Hang(service, duration));
 
     private void BreakDevice()
     {

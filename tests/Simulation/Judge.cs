@@ -33,7 +33,8 @@ internal sealed class Judge
     /// <summary>To be called whenever something began to run: never two owners (rules S7 to S9).</summary>
     public void Look()
     {
-        foreach (ServiceName service in _cluster.Services)
+        _cluster.EditJudge?.CheckOwners();
+        foreach (ServiceName service in _cluster.KnownServices)
         {
             int owners = _cluster.AllMachines.Count(machine => machine.Running.ContainsKey(service) && !HasSurvivedFence(machine));
             if (owners > 1)
@@ -68,7 +69,7 @@ internal sealed class Judge
             }
         }
 
-        return _cluster.CloneJudge.Unsettled();
+        return _cluster.CloneJudge.Unsettled() ?? _cluster.EditJudge?.Unsettled();
     }
 
     /// <summary>Every command that was accepted.</summary>

@@ -317,4 +317,13 @@ internal enum Mutation
 
     /// <summary>A drill passes a node on which a start has returned.</summary>
     DrillUnchecked,
+
+    /// <summary>S11: the planner ignores what a changed or removed service still holds.</summary>
+    GivenUpIgnored,
+
+    /// <summary>S11: the old name of a renamed service is released before the new name is an owner.</summary>
+    OldNameReleasedFirst,
+
+    /// <summary>S13: a running service keeps the resources of its old configuration.</summary>
+    ChangeNotApplied,
 }

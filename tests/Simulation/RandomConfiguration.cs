@@ -95,7 +95,7 @@ internal static class RandomConfiguration
 
     private static FenceDevice DeviceOf(string name) => new(name, "fence_simulated", StaysOff: false, ImmutableSortedDictionary<string, string>.Empty);
 
-    private static ServiceDefinition ServiceOf(string name, Chance chance) => new()
+    public static ServiceDefinition ServiceOf(string name, Chance chance) => new()
     {
         Name = ServiceName.Parse(name),
         Domain = chance.OneOf<string?>([null, "d1", "d2", "d3"]),

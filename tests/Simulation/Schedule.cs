@@ -60,6 +60,9 @@ internal static class Schedule
     /// <summary>From this seed on, daemons fail as real ones do, and the results of commands and the findings are judged.</summary>
     public const ulong FirstHonestySeed = 10_000_001;
 
+    /// <summary>From this seed on, the configuration is edited amid the faults. Two seeds of three have failsafe.</summary>
+    public const ulong FirstEditSeed = 11_000_001;
+
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
     private const int TroubleMin = 8_000;
@@ -72,7 +75,10 @@ internal static class Schedule
 
     public static bool HasChangingTerms(ulong seed) => seed is >= FirstTermsSeed and < FirstCloneSeed;
 
-    public static bool HasClones(ulong seed) => seed is (>= FirstCloneSeed and < FirstFailoverSeed) or >= FirstHonestySeed;
+    public static bool HasClones(ulong seed) =>
+        seed is (>= FirstCloneSeed and < FirstFailoverSeed) or (>= FirstHonestySeed and < FirstEditSeed);
+
+    public static bool HasEdits(ulong seed) => seed >= FirstEditSeed;
 
     /// <summary>Plays the schedule of a seed.</summary>
     /// <param name="seed">Any.</param>
@@ -82,7 +88,7 @@ internal static class Schedule
     public static Outcome Play(ulong seed, Mutation mutation, bool hasSlowEvaluators, List<string>? transcript)
     {
         World world = new(seed, mutation, hasSlowEvaluators, transcript);
-        if (seed >= FirstFailoverSeed)
+        if (seed is >= FirstFailoverSeed and < FirstEditSeed)
         {
             TimeSpan ride = seed >= FirstRideThroughSeed ? TimeSpan.FromMinutes(1) : TimeSpan.Zero;
             SitePlan Plan() => SitePlan.Draw(world.Chance) with { RideThrough = ride };
@@ -122,8 +128,9 @@ internal static class Schedule
                 new TermChanges(cluster).InjectUntil(healing);
             }
 
+            cluster.Editor?.InjectUntil(healing);
             Action inject = failsafe is not null ? failsafe.Inject
-                : world is { HasSearch: true, HasClones: false } && seed % 2 == 0 ? new HandMigration(cluster).Inject
+                : world is { HasSearch: true, HasClones: false, HasEdits: false } && seed % 2 == 0 ? new HandMigration(cluster).Inject
                 : faults.Inject;
             InjectUntil(world, world.HasClones ? new CloneFaults(cluster, @operator, inject).Inject : inject, healing);
         });
@@ -143,6 +150,7 @@ internal static class Schedule
                 lookAt = world.Now + LookEvery;
                 isSettled = world.Events >= EventsMin && cluster.Judge.Unsettled() is null;
                 @operator.WantAllStarted();
+                cluster.Editor?.Finish(@operator);
                 @operator.Acknowledge();
                 @operator.SwitchOn();
                 @operator.AcceptArbiter();

@@ -5,6 +5,7 @@ using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service;
 using Quorate.Tests.Simulation.Clones;
+using Quorate.Tests.Simulation.Edits;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Leasing;
@@ -30,6 +31,7 @@ internal sealed class SimulatedCluster
 
     private readonly Dictionary<Host, long> _skews = [];
     private readonly SortedSet<(NodeName, int)> _brokenDevices = [];
+    private readonly SortedSet<ServiceName> _knownServices = [];
     private readonly QuorumReplica?[] _quorum;
     private readonly SchedulerReplica?[] _schedulers;
 
@@ -37,7 +39,6 @@ internal sealed class SimulatedCluster
     {
         (World, Site) = (world, site);
         (Configuration, IsSelfFencing, Ttl, int replicas) = setup ?? ClusterSetup.Draw(world);
-        Configurations[Configuration.Digest] = Configuration;
         QuorumHosts = replicas == 3 ? [Host.Q1, Host.Q2, Host.Q3] : [Host.Q1, Host.Q2];
         _quorum = new QuorumReplica?[QuorumHosts.Length];
         SchedulerHosts = site?.Layout == Layout.Three ? [Host.S1, Host.S2, Host.S3] : [Host.S1, Host.S2];
@@ -46,6 +47,13 @@ internal sealed class SimulatedCluster
         Network = new Network(world);
         Bus = new Bus(world, Network);
         Store = new Store(world, Network);
+        if (world.HasEdits)
+        {
+            Store.Plant(ConfigurationRow.Key, new ConfigurationRow([Configuration]));
+            (Editor, EditJudge) = (new Editor(this), new EditJudge(this));
+        }
+
+        Register(Configuration);
         Judge = new Judge(this);
         FailsafeJudge = new FailsafeJudge(this);
         CloneJudge = new CloneJudge(this);
@@ -65,8 +73,12 @@ internal sealed class SimulatedCluster
     /// <summary>Every version, by digest.</summary>
     public Dictionary<string, ClusterConfiguration> Configurations { get; } = [];
 
-    /// <summary>The newest version of <c>cluster.conf</c>; each scheduler has the one it was started with.</summary>
-    public ClusterConfiguration Configuration { get; private set; }
+    /// <summary>The newest version of <c>cluster.conf</c>; with edits, the one that is active in the database.</summary>
+    public ClusterConfiguration Configuration
+    {
+        get => (World.HasEdits ? Store.Peek<ConfigurationRow>(ConfigurationRow.Key)?.Active : null) ?? field;
+        private set;
+    }
 
     /// <summary>The database position that each host of quorum has on disk.</summary>
     public Dictionary<Host, ArbiterSight> SavedPositions { get; } = [];
@@ -90,6 +102,12 @@ internal sealed class SimulatedCluster
     public FailsafeJudge FailsafeJudge { get; }
 
     public CloneJudge CloneJudge { get; }
+
+    /// <summary>Null without edits.</summary>
+    public Editor? Editor { get; }
+
+    /// <summary>Null without edits.</summary>
+    public EditJudge? EditJudge { get; }
 
     public ImmutableArray<Host> QuorumHosts { get; }
 
@@ -124,6 +142,9 @@ internal sealed class SimulatedCluster
     public Func<NodeMachine, string, int?> Request { get; init; } = static (_, _) => 0;
 
     public IEnumerable<ServiceName> Services => Configuration.Services.Select(service => service.Name);
+
+    /// <summary>The services of every version, in name order.</summary>
+    public IEnumerable<ServiceName> KnownServices => _knownServices;
 
     public IEnumerable<QuorumReplica> QuorumReplicas => _quorum.OfType<QuorumReplica>();
 
@@ -170,6 +191,13 @@ internal sealed class SimulatedCluster
 
         _schedulers[index] = new SchedulerReplica(this, SchedulerHosts[index]);
         _schedulers[index]!.Start(); // Set in the line before.
+    }
+
+    /// <summary>Lets nodes fetch a version. It need not become active.</summary>
+    public void Register(ClusterConfiguration version)
+    {
+        Configurations[version.Digest] = version;
+        _knownServices.UnionWith(version.Services.Select(service => service.Name));
     }
 
     /// <summary>A new version, with other resources in each service. Whoever is started from now on has it.</summary>

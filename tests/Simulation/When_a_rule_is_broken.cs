@@ -25,6 +25,9 @@ public sealed class When_a_rule_is_broken(ITestOutputHelper output)
         [Mutation.LateLinkIsLost] = 6_000_016,
         [Mutation.SlowIsBroken] = 9_000_026,
         [Mutation.PromotedUncompared] = 9_000_003,
+        [Mutation.GivenUpIgnored] = 11_000_006,
+        [Mutation.OldNameReleasedFirst] = 11_000_096,
+        [Mutation.ChangeNotApplied] = 11_000_039,
     };
 
     public static TheoryData<string> EveryMutation =>

@@ -6,6 +6,7 @@ namespace Quorate.Tests.Simulation;
 [Trait("Rule", "S1")]
 [Trait("Rule", "S8")]
 [Trait("Rule", "S9")]
+[Trait("Rule", "S11")]
 [Trait("Rule", "S12")]
 [Trait("Rule", "S13")]
 [Trait("Rule", "S14")]
@@ -93,6 +94,9 @@ public sealed class When_everything_goes_wrong
     [InlineData(Schedule.FirstMiswiredSeed, 12, "a spare outlet", "switches the machine", "a service runs twice", "#1124")]
     [InlineData(Schedule.FirstUpkeepSeed, 16, "is rolled back", "has an older copy", "operator: replaces", "is starved")]
     [InlineData(Schedule.FirstHonestySeed, 26, "drain succeeds", "drain fails", "drill fails", "restart fails", "alert: Resolved")]
+    [InlineData(
+        Schedule.FirstEditSeed, 12, "is to add", "is to exchange", "is to redefine", "it kept running on", "which stops first",
+        "it waits until", "stopped removed or changed resources", "it is no longer in the configuration")]
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
         Play(firstSeed + CommonSchedules, schedules, happenings);
 
@@ -102,6 +106,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(Schedule.FirstCloneSeed)]
     [InlineData(Schedule.FirstSiteSeed)]
     [InlineData(Schedule.FirstUpkeepSeed)]
+    [InlineData(Schedule.FirstEditSeed)]
     public void A_seed_gives_the_same_transcript_each_time(ulong seed)
     {
         using StringWriter first = new(CultureInfo.InvariantCulture);

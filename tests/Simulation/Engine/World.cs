@@ -30,7 +30,8 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     public int PlanningTime { get; set; }
 
     /// <summary>True when the replicas of this schedule take part in failsafe.</summary>
-    public bool HasFailsafe { get; init; } = seed >= Schedule.FirstFailsafeSeed && !(Schedule.HasClones(seed) && seed % 2 == 0);
+    public bool HasFailsafe { get; init; } = seed >= Schedule.FirstFailsafeSeed && !(Schedule.HasClones(seed) && seed % 2 == 0)
+        && !(seed >= Schedule.FirstEditSeed && seed % 3 == 0);
 
     /// <summary>True when the executors of this schedule respond to searches; otherwise they are of an older release.</summary>
     public bool HasSearch { get; init; } =
@@ -44,6 +45,9 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
 
     /// <summary>True where the lease time follows the configuration, and nodes with a fence device have a hardware watchdog.</summary>
     public bool HasChangingTerms { get; init; } = Schedule.HasChangingTerms(seed);
+
+    /// <summary>True where services have several resources, and the configuration is stored in the database and edited.</summary>
+    public bool HasEdits { get; init; } = Schedule.HasEdits(seed);
 
     public bool IsTold => transcript is not null;
 

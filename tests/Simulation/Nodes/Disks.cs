@@ -43,7 +43,7 @@ internal sealed class GuardDisk(NodeMachine machine, Life life) : IGuardDisk, ID
 
     public IReadOnlyList<JournalEntry> ReadJournal() => [.. machine.Journal.Values];
 
-    public Action BeginJournal(JournalEntry entry) => () => machine.Journal[entry.Service] = entry;
+    public Action BeginJournal(JournalEntry entry) => () => machine.Resources.NoteJournaled(machine.Journal[entry.Service] = entry);
 
     public void DeleteJournal(ServiceName service) => machine.Journal.Remove(service);
 

@@ -6,6 +6,7 @@ using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Journal;
 using Quorate.Tests.Simulation.Clones;
+using Quorate.Tests.Simulation.Edits;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Nodes;
@@ -70,6 +71,8 @@ internal sealed class NodeMachine
 
     /// <summary>What runs, and in which life of this node it was started.</summary>
     public SortedDictionary<ServiceName, Incarnation> Running { get; } = [];
+
+    public MachineResources Resources => field ??= new(this);
 
     /// <summary>On disk: the guard's journal.</summary>
     public SortedDictionary<ServiceName, JournalEntry> Journal { get; } = [];
@@ -154,7 +157,9 @@ internal sealed class NodeMachine
         {
             Cluster.World.Note($"{Name}: power off ({why})");
             Running.Clear();
+            Resources.Running.Clear();
             Second?.Running.Clear();
+            Second?.Resources.Running.Clear();
             Cluster.Judge.Look();
             _hangsUntil.Clear();
             Cluster.World.Kill(Life);
@@ -201,7 +206,8 @@ internal sealed class NodeMachine
         Cluster.Judge.Look();
     }
 
-    public bool Runs(ServiceName service, string resource) => Running.ContainsKey(service) && _resources[service] == resource;
+    public bool Runs(ServiceName service, string resource) =>
+        Resources.Tracks(service) ? Resources.Runs(resource) : Running.ContainsKey(service) && _resources[service] == resource;
 
     public bool StartFails() => FailsStarts || Cluster.StartFails();
 
@@ -240,6 +246,12 @@ internal sealed class NodeMachine
     /// <summary>A resource dies by itself. An instance takes its promoted role along.</summary>
     public void Crash(ServiceName service)
     {
+        if (Resources.Tracks(service))
+        {
+            Resources.Crash(service);
+            return;
+        }
+
         foreach (ServiceName dead in CloneAgent.EndingWith(service).Where(Running.ContainsKey))
         {
             Cluster.CloneJudge.Crashes(this, dead);

@@ -105,6 +105,9 @@ internal sealed class SimulatedAgents(NodeMachine machine, Life guard, BootClock
             : run.Resource;
         switch (run.Action)
         {
+            case "start" when machine.Resources.Tracks(service):
+                machine.Resources.Start(service, incarnation, resource);
+                return machine.StartFails() ? Error : Success;
             case "start":
                 machine.Run(service, incarnation, resource);
                 return machine.StartFails() ? Error : Success;
@@ -134,7 +137,11 @@ internal sealed class SimulatedAgents(NodeMachine machine, Life guard, BootClock
 
     private bool Stop(ServiceName service, string resource)
     {
-        if (!machine.Hangs(service) && machine.Runs(service, resource))
+        if (!machine.Hangs(service) && machine.Resources.Tracks(service))
+        {
+            machine.Resources.End(resource, "stopped");
+        }
+        else if (!machine.Hangs(service) && machine.Runs(service, resource))
         {
             machine.End(service, "stopped");
         }

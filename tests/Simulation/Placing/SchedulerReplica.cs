@@ -6,6 +6,7 @@ using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
+using Quorate.Model.Configuration;
 using Quorate.Scheduler.Service;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Attributes;
@@ -95,8 +96,28 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         }
     }
 
+    /// <summary>Takes an edit over HTTP. The other replicas find it with their next evaluation.</summary>
+    public Task ApplyAsync(ClusterConfiguration basis, ClusterConfiguration next) => _store.RunAsync(async work =>
+    {
+        if (await work.Configurations.TryStoreAsync(basis, next))
+        {
+            work.OnCommitted(() =>
+            {
+                _world.Note($"version {next.Version} of the configuration is active");
+                _store.Configuration.Replace(next);
+                _signals.NeedSweep();
+            });
+        }
+    });
+
     private Task AcceptAsync(IServiceCommand command, bool mayDecide) => _store.RunAsync(async work =>
     {
+        // A restored database may have lost the edit that added the service.
+        if (_cluster.Store.Peek<ServiceRow>(ServiceRow.KeyOf(command.Service)) is null)
+        {
+            return;
+        }
+
         OperationRow row = await work.AddCommandAsync(CommandIntake.RowOf(command, _cluster.WallOf(Life.Host)));
         if (!mayDecide || !await _transitions.TryDecideAtOnceAsync(work, command))
         {
@@ -178,7 +199,12 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
     /// <summary>Stands in for MassTransit's saga repository: load, raise, update.</summary>
     private async Task ConsumeAsync(SchedulerTransaction work, ServiceName service, object message)
     {
-        ServiceSaga saga = await _transitions.OpenAsync(work, (await work.LockAsync([service]))[0], message, isExpired: false);
+        if (await work.LockAsync([service]) is not [var stored])
+        {
+            return;
+        }
+
+        ServiceSaga saga = await _transitions.OpenAsync(work, stored, message, isExpired: false);
         await (Task)RaiseOnMachineAsync(saga, (dynamic)message);
         await _transitions.SaveAsync(work, [saga]);
     }

@@ -20,6 +20,8 @@ internal sealed class SchedulerStore(SimulatedCluster cluster, Life life, Config
 
     public ConfigurationHolder Configuration => configuration;
 
+    public ConfigurationDifferences Differences { get; } = new(new TranscriptLogger<ConfigurationDifferences>(cluster.World, life));
+
     /// <summary>The generation that the last evaluation read. A mutation returns it again to defeat the check.</summary>
     public long? PlannedGeneration { get; set; }
 

@@ -10,6 +10,7 @@ using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
 using Quorate.Tests.Simulation.Clones;
+using Quorate.Tests.Simulation.Edits;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Placing;
@@ -29,6 +30,9 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     public IReadOnlyList<RowUnreadableException> Unreadable => [];
 
     public Func<CancellationToken, Task<bool>>? BeforeRetry { get; private set; }
+
+    /// <summary>Only with edits does the database hold the configuration.</summary>
+    public ConfigurationStatements Configurations => new(cluster, work);
 
     public void OnCommitted(Action hint) => work.OnCommitted(hint);
 
@@ -77,12 +81,14 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
             newest, work.Seen<MembershipChanged>(EvaluatedMembership), cluster.Configuration, work.Seen<string>(EvaluatedConfiguration));
     }
 
-    public Task<string?> ReadConfigurationDigestAsync(bool locks) => Task.FromResult<string?>(cluster.Configuration.Digest);
+    public Task<string?> ReadConfigurationDigestAsync(bool locks) =>
+        _world.HasEdits ? Configurations.ReadDigestAsync(locks) : Task.FromResult<string?>(cluster.Configuration.Digest);
 
-    /// <summary>Running services are not reconfigured here: they keep their version until they stop.</summary>
+    /// <summary>Without edits, a running service keeps its version until it stops.</summary>
     public Task<ImmutableDictionary<ServiceName, ServiceChange>> FindChangesAsync(
-        ClusterConfiguration active, IEnumerable<ServiceRecord> records) =>
-        Task.FromResult(ImmutableDictionary<ServiceName, ServiceChange>.Empty);
+        ClusterConfiguration active, IEnumerable<ServiceRecord> records) => _world.HasEdits
+        ? Configurations.FindChangesAsync(store.Differences, active, records)
+        : Task.FromResult(ImmutableDictionary<ServiceName, ServiceChange>.Empty);
 
     public Task MarkEvaluatedAsync(MembershipChanged membership) => PutAsync(EvaluatedMembership, membership);
 
@@ -96,7 +102,7 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
 
     public Task WriteAttributesAsync(AttributeTable table) => PutAsync(Attributes, table);
 
-    public Task<IReadOnlyList<StoredService>> ReadAllAsync() => ReadScopeAsync(cluster.Services);
+    public Task<IReadOnlyList<StoredService>> ReadAllAsync() => ReadScopeAsync(cluster.KnownServices);
 
     public async Task<IReadOnlyList<StoredService>> ReadScopeAsync(IEnumerable<ServiceName> names)
     {
@@ -241,7 +247,7 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
 
     private async Task<IReadOnlyList<StoredService>> SelectAsync(Func<ServiceRecord, bool> condition) =>
     [
-        .. (await work.ReadAllAsync<ServiceRow>(cluster.Services.Order().Select(ServiceRow.KeyOf))).OfType<ServiceRow>()
+        .. (await work.ReadAllAsync<ServiceRow>(cluster.KnownServices.Select(ServiceRow.KeyOf))).OfType<ServiceRow>()
             .Where(row => condition(row.Record)).Select(row => new StoredService(row.Record, row.Version, null)),
     ];
 

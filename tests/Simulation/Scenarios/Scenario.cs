@@ -5,6 +5,7 @@ using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service;
 using Quorate.Tests.Simulation.Clones;
+using Quorate.Tests.Simulation.Edits;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Placing;
@@ -31,9 +32,11 @@ internal sealed class Scenario
             HasSearch = mutation != Mutation.HoldForgotten,
             Chance = new Chance(seed: null), HasFailsafe = !options.Contains("no-failsafe"),
             HasClones = options.Contains("clone"), HasFabric = options.Contains("fabric"), HasChangingTerms = options.Contains("terms"),
+            HasEdits = options.Contains("edits"),
         };
         var configuration = RandomConfiguration.Fixed(options.Contains("fence-devices"), options.Contains("guest"));
         configuration = _world.HasClones ? CloneConfiguration.Fixed(_world, configuration) : configuration;
+        configuration = _world.HasEdits ? EditedConfiguration.Fixed(configuration) : configuration;
         configuration = _world.HasChangingTerms ? TermChanges.With(configuration, Ttl, RideThrough) : configuration;
         SimulatedCluster cluster = new(_world, new ClusterSetup(configuration, !options.Contains("no-reboot"), Ttl, QuorumReplicas: 3));
         cluster.Machines[0].Rate = options.Contains("slow-clock") ? 0.96 : 1;

@@ -5,6 +5,7 @@ using Quorate.Quorum.Core;
 using Quorate.Quorum.Service;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Tests.Simulation.Clones;
+using Quorate.Tests.Simulation.Edits;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Leasing;
@@ -20,6 +21,8 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
     private readonly Operator _operator = new(cluster);
     private Action? _restore;
     private int _requests;
+
+    private Editor Editor => cluster.Editor ?? throw new InvalidOperationException("this step needs the option edits");
 
     public void Run(string[] step)
     {
@@ -39,6 +42,8 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["start-replicas"]: cluster.StartReplicas(); break;
             case ["start-replicas", var ttl]: cluster.StartReplicas(NumberOf(ttl)); break;
             case ["apply", "ttl", var ttl, "ride-through", var time]: new TermChanges(cluster).Apply(NumberOf(ttl), NumberOf(time)); break;
+            case ["rename", var service, var next]: Editor.Rename(ServiceName.Parse(service), ServiceName.Parse(next)); break;
+            case ["move", var resource, var service]: Editor.Move(resource, ServiceName.Parse(service)); break;
             case ["replace", var host]: cluster.Installations[HostOf(host)] = new($"{host}b"); Restart(HostOf(host)); break;
             case ["downgrade", var host]: cluster.Installations[HostOf(host)].IsOldVersion = true; Restart(HostOf(host)); break;
             case ["forget-leases", var host]: cluster.Installations[HostOf(host)].Leases = []; Restart(HostOf(host)); break;
@@ -58,7 +63,7 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["starts", "fail" or "work", var node]: MachineOf(node).FailsStarts = step[1] == "fail"; break;
             case ["starts", "slow", var node]: MachineOf(node).StartDelay = 2_000; break;
             case ["stops", "fail" or "work", var node]:
-                cluster.Services.ToList().ForEach(service => MachineOf(node).Hang(service, step[1] == "fail" ? int.MaxValue : 0));
+                cluster.KnownServices.ToList().ForEach(service => MachineOf(node).Hang(service, step[1] == "fail" ? int.MaxValue : 0));
                 break;
             case ["fence-devices", "fail", var node]: cluster.Break(new(node), 0); cluster.Break(new(node), 1); break;
             case ["fence-devices", "slow"]: cluster.FenceResponseDelay = 1_500; break;

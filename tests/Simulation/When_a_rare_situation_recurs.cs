@@ -16,6 +16,11 @@ public sealed class When_a_rare_situation_recurs
     private const int FirstCheckWithin = 70_000;
 
     [Fact]
+    [Trait("Rule", "S11")]
+    public void A_scheduler_that_has_not_loaded_a_rename_recovers_the_old_name() => Play(
+        11_001_465, "service:s1 is renamed to service:s2", "service:s1 Started -> Recoverable", "service:s1 Recoverable -> Recovering");
+
+    [Fact]
     public void The_server_that_is_fencing_is_fenced_by_force() => Play(
         5_008_254, "quorum 1: sends Off to the device of n2", "operator: fence n1 n1-1 --force",
         "Fencing of node n1 requested (fence1): Success", "n2 is off: Fenced", "n1 is off: Fenced");

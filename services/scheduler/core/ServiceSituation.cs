@@ -39,6 +39,9 @@ public sealed record ServiceSituation
     /// <summary>Set for a command while commits outlast the lease, so that no service can start.</summary>
     internal bool IsDatabaseTooSlow { get; init; }
 
+    /// <summary>Set for the result of a stop before a restart, if the database has another configuration than this scheduler.</summary>
+    internal bool IsConfigurationOutdated { get; init; }
+
     /// <summary>Null when the service is no longer configured.</summary>
     public ServiceDefinition? Definition => Configuration.FindService(Service.Name);
 

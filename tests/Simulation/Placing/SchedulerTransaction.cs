@@ -81,8 +81,10 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
             newest, work.Seen<MembershipChanged>(EvaluatedMembership), cluster.Configuration, work.Seen<string>(EvaluatedConfiguration));
     }
 
-    public Task<string?> ReadConfigurationDigestAsync(bool locks) =>
-        _world.HasEdits ? Configurations.ReadDigestAsync(locks) : Task.FromResult<string?>(cluster.Configuration.Digest);
+    /// <summary>Without edits no version is stored, and only a plan is checked against the newest.</summary>
+    public Task<string?> ReadConfigurationDigestAsync(bool locks) => _world.HasEdits
+        ? Configurations.ReadDigestAsync(locks)
+        : Task.FromResult(work.Token is null ? null : cluster.Configuration.Digest);
 
     /// <summary>Without edits, a running service keeps its version until it stops.</summary>
     public Task<ImmutableDictionary<ServiceName, ServiceChange>> FindChangesAsync(

@@ -88,8 +88,8 @@ internal static class ReconfigurationWorkflow
     /// True if the service runs with another configuration than the active one. A service that gave up a resource is behind even if the
     /// digests agree, because this scheduler may not have the configuration that reassigned the resource (rule S1).
     /// </summary>
-    public static bool IsBehind(Draft draft) =>
-        draft.Next.PrunedFor is not null || (draft.Next.RunsBy is { } digest && digest != draft.Situation.Configuration.Digest);
+    public static bool IsBehind(Draft draft) => draft.Situation.IsConfigurationOutdated
+        || draft.Next.PrunedFor is not null || (draft.Next.RunsBy is { } digest && digest != draft.Situation.Configuration.Digest);
 
     public static void OnCondstopped(Draft draft, OperationEnded report, string? digest)
     {

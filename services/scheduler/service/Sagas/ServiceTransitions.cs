@@ -57,6 +57,7 @@ internal sealed class ServiceTransitions(
         };
         ServiceSaga saga = Open(stored, inputs.Count == 0 ? MembershipView.Empty : await looks.ReadVerifiedAsync(work));
         saga.Inputs = inputs;
+        await CheckConfigurationAsync(work, message is OperationEnded ? [saga] : []);
         saga.Situation = saga.Situation with { IsDatabaseTooSlow = speed.IsTooSlowForStarts };
         if (saga.Situation.Configuration is { Services.Length: > 1 } or { UsesAttributes: true }
             && inputs.Any(input => input.Event is ServiceEvent.CommandReceived { Kind: CommandKind.Relocate or CommandKind.Ban }
@@ -128,6 +129,7 @@ internal sealed class ServiceTransitions(
         }
         MembershipView membership = await looks.ReadVerifiedAsync(work);
         List<ServiceSaga> sagas = [.. rows.Select(row => Open(row, membership))];
+        await CheckConfigurationAsync(work, sagas);
         foreach (ServiceSaga saga in sagas)
         {
             foreach (OperationEnded result in ofService[saga.Record.Name])
@@ -137,6 +139,23 @@ internal sealed class ServiceTransitions(
         }
         await SaveAsync(work, sagas);
         return true;
+    }
+
+    /// <summary>
+    /// A restart on the same node needs no plan, so nothing else checks its configuration. A replica that has yet to load a rename would
+    /// start the old name, whose resources now belong to the new one (rule S11).
+    /// </summary>
+    private static async Task CheckConfigurationAsync(ISchedulerTransaction work, List<ServiceSaga> sagas)
+    {
+        List<ServiceSaga> restarting = sagas.FindAll(saga =>
+            saga.Record is { Pending.Action: NodeAction.Stop, Journey.Intent: Intent.Restart or Intent.Recover });
+        if (restarting.Count > 0 && await work.ReadConfigurationDigestAsync(locks: false) is { } active)
+        {
+            foreach (ServiceSaga saga in restarting)
+            {
+                saga.Situation = saga.Situation with { IsConfigurationOutdated = saga.Situation.Configuration.Digest != active };
+            }
+        }
     }
 
     /// <summary>A postponed command stays accepted. One with a deadline does not wait, because the deadline is not stored.</summary>

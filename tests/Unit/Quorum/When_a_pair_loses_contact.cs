@@ -134,5 +134,14 @@ public sealed class When_a_pair_loses_contact
         Assert.False(PairRules.Founding(fencing with { Confirmation = PeerConfirmation.PoweredOff }, Today).OwesPower);
     }
 
+    [Fact]
+    public void A_link_that_returns_before_the_command_is_sent_does_not_let_the_peer_fence()
+    {
+        PairSituation linked = Cut with { Peer = Cut.Report, PeerAge = TimeSpan.Zero };
+
+        Assert.False(linked.Report.MissesPeer);
+        Assert.True((linked with { IsFencing = true }).Report.MissesPeer);
+    }
+
     private static PairAction ActionOf(PairSituation situation) => PairRules.Decide(situation).Action;
 }

@@ -131,7 +131,8 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     public PairReport Report => new(State.Phase, State.Term)
     {
         HasAllCommits = State.HasAllCommits, HasSpace = HasSpace, IsLeader = IsLeader, HasLearner = Etcd is { Learners.IsEmpty: false },
-        HadContinued = HadContinued, MissesPeer = IsArmed && (RecentPeer is null || State.OwesPower), FencedInTerm = State.Takeover?.Term,
+        HadContinued = HadContinued, MissesPeer = IsArmed && (RecentPeer is null || IsFencing || State.OwesPower),
+        FencedInTerm = State.Takeover?.Term,
         IsUncompared = IsUncompared, NeededTurnSeconds = State.NeededTurnSeconds,
     };
 }

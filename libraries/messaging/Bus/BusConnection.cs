@@ -71,6 +71,9 @@ public sealed class BusConnection : IAsyncDisposable
         }
     }
 
+    /// <summary>Closes the connection to the broker, and opens another.</summary>
+    internal void Replace(string reason) => _supervisor.Session?.Fail(reason);
+
     internal ConnectHandle Observe(IReceiveObserver observer) => _supervisor.Observers.Connect(observer);
 
     internal string Prefixed(string name) => Options.BusPrefix + name;

@@ -73,8 +73,8 @@ internal sealed class BusHostedService(
             }
             catch (Exception failure) when (failure is OperationCanceledException || RabbitMqHost.IsOutage(failure))
             {
-                // The broker is away: it takes the unacknowledged messages back by itself.
-                logger.BusUnavailable("stopping", failure.Message);
+                // The endpoint would keep its messages, and its name, for as long as the connection lasts.
+                bus.Replace($"the consumer of {endpoint.Queue} did not stop: {failure.Message}");
             }
         }
     }

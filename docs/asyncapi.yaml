@@ -1328,6 +1328,8 @@ components:
             checkResult: checkResult in words
             isDisplaced: true
             interruptedRunAt: 2026-01-31T12:00:00+00:00
+            successor: n2
+            noSuccessorReason: noSuccessorReason in words
           warnings:
           - kind: kind in words
             subject: subject in words
@@ -1440,6 +1442,8 @@ components:
             checkResult: checkResult in words
             isDisplaced: true
             interruptedRunAt: 2026-01-31T12:00:00+00:00
+            successor: n2
+            noSuccessorReason: noSuccessorReason in words
           action: action in words
           node: n2
           reason: started on n2 (best)
@@ -1516,6 +1520,8 @@ components:
             checkResult: checkResult in words
             isDisplaced: true
             interruptedRunAt: 2026-01-31T12:00:00+00:00
+            successor: n2
+            noSuccessorReason: noSuccessorReason in words
           untriedNodes:
           - n2
     ServiceHistory:
@@ -1590,6 +1596,8 @@ components:
             checkResult: checkResult in words
             isDisplaced: true
             interruptedRunAt: 2026-01-31T12:00:00+00:00
+            successor: n2
+            noSuccessorReason: noSuccessorReason in words
           resources:
           - resource: ip:10.0.0.1
             depth: 3
@@ -1635,6 +1643,8 @@ components:
             checkResult: checkResult in words
             isDisplaced: true
             interruptedRunAt: 2026-01-31T12:00:00+00:00
+            successor: n2
+            noSuccessorReason: noSuccessorReason in words
     ServiceView:
       name: ServiceView
       summary: The status of a service.
@@ -1661,6 +1671,8 @@ components:
           checkResult: checkResult in words
           isDisplaced: true
           interruptedRunAt: 2026-01-31T12:00:00+00:00
+          successor: n2
+          noSuccessorReason: noSuccessorReason in words
     CommandAnsweredEvent:
       name: CommandAnswered
       summary: The result of a command. It is published once per request id and stored for queries.
@@ -1810,6 +1822,7 @@ components:
                 drilledAt: 2026-01-31T12:00:00+00:00
                 refutedAt: 2026-01-31T12:00:00+00:00
                 misreportsStatus: true
+              unrenewableSince: 7
     MessageRaisedEvent:
       name: MessageRaised
       summary: A component raised a numbered message. See docs/messages.md.
@@ -3081,6 +3094,17 @@ components:
                 - "null"
                 format: date-time
                 description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
+              successor:
+                type:
+                - string
+                - "null"
+                minLength: 1
+                description: The node that is prepared to take the service over without the database; null for none.
+              noSuccessorReason:
+                type:
+                - string
+                - "null"
+                description: Why a started service has no Successor; otherwise null.
             required:
             - name
             - state
@@ -3532,6 +3556,17 @@ components:
               - "null"
               format: date-time
               description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
+            successor:
+              type:
+              - string
+              - "null"
+              minLength: 1
+              description: The node that is prepared to take the service over without the database; null for none.
+            noSuccessorReason:
+              type:
+              - string
+              - "null"
+              description: Why a started service has no Successor; otherwise null.
           required:
           - name
           - state
@@ -3858,6 +3893,17 @@ components:
               - "null"
               format: date-time
               description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
+            successor:
+              type:
+              - string
+              - "null"
+              minLength: 1
+              description: The node that is prepared to take the service over without the database; null for none.
+            noSuccessorReason:
+              type:
+              - string
+              - "null"
+              description: Why a started service has no Successor; otherwise null.
           required:
           - name
           - state
@@ -4117,6 +4163,17 @@ components:
               - "null"
               format: date-time
               description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
+            successor:
+              type:
+              - string
+              - "null"
+              minLength: 1
+              description: The node that is prepared to take the service over without the database; null for none.
+            noSuccessorReason:
+              type:
+              - string
+              - "null"
+              description: Why a started service has no Successor; otherwise null.
           required:
           - name
           - state
@@ -4320,6 +4377,17 @@ components:
                 - "null"
                 format: date-time
                 description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
+              successor:
+                type:
+                - string
+                - "null"
+                minLength: 1
+                description: The node that is prepared to take the service over without the database; null for none.
+              noSuccessorReason:
+                type:
+                - string
+                - "null"
+                description: Why a started service has no Successor; otherwise null.
             required:
             - name
             - state
@@ -4421,6 +4489,17 @@ components:
           - "null"
           format: date-time
           description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
+        successor:
+          type:
+          - string
+          - "null"
+          minLength: 1
+          description: The node that is prepared to take the service over without the database; null for none.
+        noSuccessorReason:
+          type:
+          - string
+          - "null"
+          description: Why a started service has no Successor; otherwise null.
       required:
       - name
       - state
@@ -4700,6 +4779,11 @@ components:
                   - device
                   description: What a node's boots have shown about one of its power devices.
                 description: The node's power devices of which anything has been seen; null if there are none.
+              unrenewableSince:
+                type:
+                - integer
+                - "null"
+                description: 'For a lost node: a generation since which its lease can be neither renewed nor extended. Otherwise null.'
             required:
             - name
             - id

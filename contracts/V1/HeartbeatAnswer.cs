@@ -61,4 +61,7 @@ public sealed record HeartbeatAnswer
 
     /// <summary>Whether the node may start services on an extended lease (S15); null if this replica cannot tell.</summary>
     public bool? ExtensionPermitsStart { get; init; }
+
+    /// <summary>Over HTTP, the nodes from which the replica has missed a heartbeat; null for none.</summary>
+    public IReadOnlyList<NodeName>? SilentNodes { get; init; }
 }

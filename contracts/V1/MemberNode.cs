@@ -64,4 +64,7 @@ public sealed record MemberNode
 
     /// <summary>The node's power devices of which anything has been seen; null if there are none.</summary>
     public IReadOnlyList<FenceDeviceHistory>? FenceDevices { get; init; }
+
+    /// <summary>For a lost node: a generation since which its lease can be neither renewed nor extended. Otherwise null.</summary>
+    public long? UnrenewableSince { get; init; }
 }

@@ -68,6 +68,9 @@ public sealed record NodeHeartbeat : IJsonOnDeserialized
     /// <summary>True if the node starts services without waiting for a renewal (S15).</summary>
     public bool StartsOnExtension { get => _startsOnExtension ?? false; init => _startsOnExtension = value; }
 
+    /// <summary>True while a takeover waits for this renewal. A replica that may extend the lease then awaits no commit.</summary>
+    public bool IsUrgent { get; init; }
+
     /// <summary>True if read from JSON that has neither of the two fields of 0.5.0. Later releases always write the flag.</summary>
     internal bool IsFromUnsupportedRelease { get; private set; }
 

@@ -32,4 +32,10 @@ public sealed record NodeInventory
 
     /// <summary>Set in an additional inventory that carries a <see cref="StraysSurveyed"/>.</summary>
     public StraySurvey? Survey { get; init; }
+
+    /// <summary>Carries a <see cref="StartsReported"/>; null from 0.5.0.</summary>
+    public PreparedStartReport? Starts { get; init; }
+
+    /// <summary>The newest membership generation of which the executor had learned; 0 from 0.5.0.</summary>
+    public long Generation { get; init; }
 }

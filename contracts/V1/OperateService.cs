@@ -75,4 +75,7 @@ public sealed record OperateService
     /// <summary>On a start: the subtrees, as <c>type:name</c>, that the service last ran without. They may fail again.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? RanWithout { get; init; }
+
+    /// <summary>True for the start that an executor makes of a <see cref="PreparedStart"/>. Not serialized.</summary>
+    internal bool IsPrepared { get; init; }
 }

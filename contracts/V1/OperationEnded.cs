@@ -49,4 +49,7 @@ public sealed record OperationEnded
 
     /// <summary>All facts of the service; null if the node knows none, and from 0.5.0.</summary>
     public IReadOnlyList<ResourceFact>? Facts { get; init; }
+
+    /// <summary>When a <see cref="PreparedStart"/> ended, by the node's time of day, for the history. Otherwise null.</summary>
+    public DateTimeOffset? TakenOverAt { get; init; }
 }

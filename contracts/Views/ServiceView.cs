@@ -46,6 +46,15 @@ public sealed record ServiceView
     /// <summary>When an interrupted run of a timer's job began; null for none, and once a later run has ended.</summary>
     public DateTimeOffset? InterruptedRunAt { get; init; }
 
+    /// <summary>The node that is prepared to take the service over without the database; null for none.</summary>
+    public NodeName? Successor { get; init; }
+
+    /// <summary>Why a started service has no <see cref="Successor"/>; otherwise null.</summary>
+    public string? NoSuccessorReason { get; init; }
+
+    /// <summary>The incarnation of the owner. Not serialized.</summary>
+    internal Incarnation? OwnerIncarnation { get; init; }
+
     /// <summary>True from a start that has failed on all nodes until one succeeds. Not serialized.</summary>
     internal bool HasFailedEverywhere { get; init; }
 

@@ -182,7 +182,7 @@ internal static partial class Log
     public static partial void WatchdogNotFed(this ILogger logger, string reason);
 
     [LoggerMessage(EventId = 1570, Level = LogLevel.Warning,
-        Message = "The database is unavailable: {Reason}. Commands and failovers wait until a primary responds")]
+        Message = "The database is unavailable: {Reason}. Commands, and failovers without a successor, wait until a primary responds")]
     public static partial void NoPrimary(this ILogger logger, string reason);
 
     [LoggerMessage(EventId = 1571, Level = LogLevel.Information, Message = "{Activity} works again after {Seconds:0.0} s")]

@@ -13,7 +13,7 @@ internal sealed record ClusterSetup(ClusterConfiguration Configuration, bool IsS
     public static ClusterSetup Draw(World world)
     {
         bool isSelfFencing = world.Chance.PerThousand(550);
-        bool hasDevices = world.Chance.PerThousand(isSelfFencing && !world.HasEdits ? 300 : 650);
+        bool hasDevices = world.Chance.PerThousand(isSelfFencing && !world.HasEdits ? 300 : 650) || world.HasSuccessors;
         ClusterConfiguration plain = RandomConfiguration.Of(world.Chance, hasDevices);
         plain = world.HasEdits ? EditedConfiguration.Draw(world.Chance, plain) : plain;
         if (world.HasChangingTerms)
@@ -23,6 +23,7 @@ internal sealed record ClusterSetup(ClusterConfiguration Configuration, bool IsS
 
         return new(
             world.HasClones ? CloneConfiguration.Draw(world, plain) : plain, isSelfFencing,
-            world.Chance.OneOf([2_000, 2_000, 2_000, 600]), world.HasFailsafe && world.Chance.PerThousand(700) ? 3 : 2);
+            world.Chance.OneOf([2_000, 2_000, 2_000, 600]),
+            world.HasSuccessors || (world.HasFailsafe && world.Chance.PerThousand(700)) ? 3 : 2);
     }
 }

@@ -232,7 +232,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         Pause(Chance.OneOf(lives));
     }
 
-    private void Pause(Life life)
+    public void Pause(Life life)
     {
         int duration = Chance.PerThousand(500) ? Chance.Between(50, 1_000) : Chance.Between(1_000, LongestPause);
         _world.Tell($"{life}: stands still for {duration} ms");

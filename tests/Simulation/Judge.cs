@@ -69,7 +69,7 @@ internal sealed class Judge
             }
         }
 
-        return _cluster.CloneJudge.Unsettled() ?? _cluster.EditJudge?.Unsettled();
+        return _cluster.CloneJudge.Unsettled() ?? _cluster.EditJudge?.Unsettled() ?? _cluster.SuccessorJudge.Unsettled();
     }
 
     /// <summary>Every command that was accepted.</summary>
@@ -121,7 +121,8 @@ internal sealed class Judge
             Require(_cluster.Store.Peek<CommandRow>(CommandRow.KeyOf(requestId)) is not { Answers: > 0 }, $"{requestId} was answered, and {next.Name} begins it again");
         }
 
-        if (transaction.Token is not null && next is { Pending: { Action: NodeAction.Start } order } && next.Epoch > old.Epoch)
+        if (transaction.Token is not null && next is { Pending: { Action: NodeAction.Start } order } && next.Epoch > old.Epoch
+            && next.Epoch != old.Successor?.Epoch)
         {
             CheckStart(old, order);
         }

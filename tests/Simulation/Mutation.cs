@@ -326,4 +326,37 @@ internal enum Mutation
 
     /// <summary>S13: a running service keeps the resources of its old configuration.</summary>
     ChangeNotApplied,
+
+    /// <summary>S18: a successor never learns of its owner's end without the scheduler.</summary>
+    NeverTakesOver,
+
+    /// <summary>S18: a successor takes the silence of its owner for its end.</summary>
+    TakenWithoutEnd,
+
+    /// <summary>S18: a withdrawal counts as confirmed when it is sent.</summary>
+    WithdrawalAssumed,
+
+    /// <summary>S18: a start that was taken is confirmed as withdrawn.</summary>
+    TakenStartIgnored,
+
+    /// <summary>S18: the row loses its successor, as with a scheduler of 0.5.0.</summary>
+    SuccessorForgotten,
+
+    /// <summary>S18: an executor prepares the starts of an earlier session.</summary>
+    AnySession,
+
+    /// <summary>S18: a start is sent before its row is durable.</summary>
+    PreparedBeforeCommit,
+
+    /// <summary>S18: a successor is cleared as soon as it is lost, although its lease can still be extended.</summary>
+    LostSuccessorCleared,
+
+    /// <summary>S18: a guard does not find what its predecessor journaled in memory.</summary>
+    MemoryJournalLost,
+
+    /// <summary>S19: one replica's vote is enough.</summary>
+    OneVote,
+
+    /// <summary>S19: an incarnation counts as ended before the device has reported that it is off.</summary>
+    EndedBeforeStatus,
 }

@@ -67,6 +67,7 @@ internal static class Program
                 (Schedule.FirstSiteSeed, seeds / 5), (Schedule.FirstRideThroughSeed, seeds / 5),
                 (Schedule.FirstBrokenAgentSeed, seeds / 5), (Schedule.FirstMiswiredSeed, seeds / 5), (Schedule.FirstUpkeepSeed, seeds / 5),
                 (Schedule.FirstPartialSeed, seeds / 5), (Schedule.FirstEditSeed, seeds / 5),
+                (Schedule.FirstSuccessorSeed, seeds / 2), (Schedule.FirstSuccessorSiteSeed, seeds / 5),
             ]
             : [(from ?? mutation.FirstSeed(), seeds)];
         Array.ForEach(ranges, range => campaign.Run(range.First, range.Count, stopsAtFirst: false));

@@ -8,6 +8,7 @@ using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Pair;
 using Quorate.Tests.Simulation.Repair;
 using Quorate.Tests.Simulation.Sites;
+using Quorate.Tests.Simulation.Successors;
 using Quorate.Tests.Simulation.Upkeep;
 
 namespace Quorate.Tests.Simulation;
@@ -63,6 +64,12 @@ internal static class Schedule
     /// <summary>From this seed on, the configuration is edited amid the faults. Two seeds of three have failsafe.</summary>
     public const ulong FirstEditSeed = 11_000_001;
 
+    /// <summary>From this seed on, services have successors, and three replicas fence without the database. Odd seeds have edits.</summary>
+    public const ulong FirstSuccessorSeed = 12_000_001;
+
+    /// <summary>From this seed on, whole machines have successors. Odd seeds have ride-through.</summary>
+    public const ulong FirstSuccessorSiteSeed = 13_000_001;
+
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
     private const int TroubleMin = 8_000;
@@ -78,7 +85,8 @@ internal static class Schedule
     public static bool HasClones(ulong seed) =>
         seed is (>= FirstCloneSeed and < FirstFailoverSeed) or (>= FirstHonestySeed and < FirstEditSeed);
 
-    public static bool HasEdits(ulong seed) => seed >= FirstEditSeed;
+    public static bool HasEdits(ulong seed) =>
+        seed is >= FirstEditSeed and < FirstSuccessorSeed || (seed is >= FirstSuccessorSeed and < FirstSuccessorSiteSeed && seed % 2 == 1);
 
     /// <summary>Plays the schedule of a seed.</summary>
     /// <param name="seed">Any.</param>
@@ -88,11 +96,13 @@ internal static class Schedule
     public static Outcome Play(ulong seed, Mutation mutation, bool hasSlowEvaluators, List<string>? transcript)
     {
         World world = new(seed, mutation, hasSlowEvaluators, transcript);
-        if (seed is >= FirstFailoverSeed and < FirstEditSeed)
+        if (seed is (>= FirstFailoverSeed and < FirstEditSeed) or >= FirstSuccessorSiteSeed)
         {
             TimeSpan ride = seed >= FirstRideThroughSeed ? TimeSpan.FromMinutes(1) : TimeSpan.Zero;
             SitePlan Plan() => SitePlan.Draw(world.Chance) with { RideThrough = ride };
-            Action play = seed >= FirstHonestySeed ? new HonestySchedule(world).Play
+            Action play = seed >= FirstSuccessorSiteSeed
+                ? new SiteSchedule(world, Plan() with { HasDevices = true, RideThrough = ride * (seed % 2) }).Play
+                : seed >= FirstHonestySeed ? new HonestySchedule(world).Play
                 : seed >= FirstUpkeepSeed ? new SiteUpkeep(new(world, Plan() with { HasUpkeep = true, RideThrough = default })).Play
                 : seed >= FirstMiswiredSeed ? new SiteSchedule(world, Plan() with { HasDevices = true }).PlayMiswired
                 : seed >= FirstBrokenAgentSeed ? new SiteSchedule(world, Plan().WithBrokenAgent(world.Chance)).Play
@@ -116,10 +126,12 @@ internal static class Schedule
         world.Tell($"seed {seed}: {cluster.Configuration.Services.Length} services, {(cluster.IsSelfFencing ? "self-fencing nodes" : "fence devices alone")}");
         cluster.Start();
         long trouble = world.Chance.Between(CalmMin, CalmMax);
+        TakeoverFaults? takeovers = world.HasSuccessors ? new(cluster, faults, @operator) : null;
+        takeovers?.PlayCalmTakeover();
         FailsafeFaults? failsafe = world.HasFailsafe ? new FailsafeFaults(cluster, faults, @operator) : null;
         trouble += failsafe?.PlanHarmlessOutage(trouble) ?? 0;
         failsafe?.PlanSlowCommits(trouble, seed);
-        long healing = trouble + world.Chance.Between(TroubleMin, TroubleMax);
+        long healing = world.Now + trouble + world.Chance.Between(TroubleMin, TroubleMax);
         world.After(trouble, null, () =>
         {
             faults.Begin();
@@ -129,7 +141,8 @@ internal static class Schedule
             }
 
             cluster.Editor?.InjectUntil(healing);
-            Action inject = failsafe is not null ? failsafe.Inject
+            takeovers?.DisturbTakeoversUntil(healing);
+            Action inject = failsafe is not null ? takeovers?.Beside(failsafe.Inject) ?? failsafe.Inject
                 : world is { HasSearch: true, HasClones: false, HasEdits: false } && seed % 2 == 0 ? new HandMigration(cluster).Inject
                 : faults.Inject;
             InjectUntil(world, world.HasClones ? new CloneFaults(cluster, @operator, inject).Inject : inject, healing);

@@ -12,6 +12,7 @@ using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Nodes;
 using Quorate.Tests.Simulation.Placing;
 using Quorate.Tests.Simulation.Sites;
+using Quorate.Tests.Simulation.Successors;
 
 namespace Quorate.Tests.Simulation;
 
@@ -57,6 +58,7 @@ internal sealed class SimulatedCluster
         Judge = new Judge(this);
         FailsafeJudge = new FailsafeJudge(this);
         CloneJudge = new CloneJudge(this);
+        SuccessorJudge = new SuccessorJudge(this);
         Store.Committing += (_, _, before, after) => CloneJudge.OnCommitting(before, after);
         Machines = [.. Configuration.Nodes.Select((_, index) => new NodeMachine(this, index))];
         foreach (ServiceName service in Services)
@@ -102,6 +104,8 @@ internal sealed class SimulatedCluster
     public FailsafeJudge FailsafeJudge { get; }
 
     public CloneJudge CloneJudge { get; }
+
+    public SuccessorJudge SuccessorJudge { get; }
 
     /// <summary>Null without edits.</summary>
     public Editor? Editor { get; }

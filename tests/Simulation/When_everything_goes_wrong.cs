@@ -13,6 +13,8 @@ namespace Quorate.Tests.Simulation;
 [Trait("Rule", "S15")]
 [Trait("Rule", "S16")]
 [Trait("Rule", "S17")]
+[Trait("Rule", "S18")]
+[Trait("Rule", "S19")]
 public sealed class When_everything_goes_wrong
 {
     private const int FirstLevelSchedules = 20;
@@ -97,6 +99,10 @@ public sealed class When_everything_goes_wrong
     [InlineData(
         Schedule.FirstEditSeed, 12, "is to add", "is to exchange", "is to redefine", "it kept running on", "which stops first",
         "it waits until", "stopped removed or changed resources", "it is no longer in the configuration")]
+    [InlineData(
+        Schedule.FirstSuccessorSeed, 12, "takes its prepared start", "begins without waiting for the database", "has not yet confirmed",
+        "may have started it")]
+    [InlineData(Schedule.FirstSuccessorSiteSeed, 12, "plan: Pair", "plan: Three", "takes its prepared start")]
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
         Play(firstSeed + CommonSchedules, schedules, happenings);
 
@@ -107,6 +113,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(Schedule.FirstSiteSeed)]
     [InlineData(Schedule.FirstUpkeepSeed)]
     [InlineData(Schedule.FirstEditSeed)]
+    [InlineData(Schedule.FirstSuccessorSeed)]
     public void A_seed_gives_the_same_transcript_each_time(ulong seed)
     {
         using StringWriter first = new(CultureInfo.InvariantCulture);

@@ -29,7 +29,13 @@ internal sealed class FenceRound(IFenceAgents agents, NodeName node, ImmutableAr
     public ImmutableArray<FenceResult> Results { get; set; } = [];
 
     /// <summary>The runs that are not yet in the fence log.</summary>
-    public Queue<(FenceAttempted Attempt, FenceResult Result)> Unrecorded { get; } = [];
+    public Queue<(FenceAttempted Attempt, FenceResult Result)> Unrecorded { get; private init; } = [];
+
+    /// <summary>The following round, which takes over the runs that are not yet in the fence log.</summary>
+    public FenceRound Next() => new(agents, node, methods, time)
+    {
+        Replica = Replica, Incarnation = Incarnation, Log = Log, Number = Number + 1, Unrecorded = Unrecorded,
+    };
 
     /// <summary>True for the step with which a method begins to cut the node off.</summary>
     public bool Begins(FenceStep.Run run) => run.Action is FenceAction.Off or FenceAction.Reboot

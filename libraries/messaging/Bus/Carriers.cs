@@ -26,6 +26,7 @@ internal static class Carriers
         CopiesSearched search => inventory with { Findings = search.Findings },
         StraysSurveyed survey => inventory with { Sequence = survey.Sequence, Survey = survey.Survey },
         AttributesReported attributes => inventory with { Attributes = attributes.Report with { IsAdditional = true } },
+        StartsReported starts => inventory with { Starts = starts.Report },
         _ => throw new ArgumentException($"An inventory cannot carry {report.GetType().Name}.", nameof(report)),
     };
 
@@ -37,12 +38,15 @@ internal static class Carriers
         InspectNode { Strays: { } strays } => [new StopCopies { Services = strays }],
         InspectNode carrier when (carrier.Frozen ?? carrier.Unfrozen) is not null =>
             [new FreezesChanged { Frozen = carrier.Frozen ?? [], Unfrozen = carrier.Unfrozen ?? [] }],
-        NodeInventory inventory => [.. AttributesIn(inventory), .. ReportsIn(inventory)],
+        NodeInventory inventory => [.. AttributesIn(inventory), .. StartsIn(inventory), .. ReportsIn(inventory)],
         _ => [message],
     };
 
     private static AttributesReported[] AttributesIn(NodeInventory carrier) =>
         carrier.Attributes is { } report ? [new() { Node = carrier.Node, Incarnation = carrier.Incarnation, Report = report }] : [];
+
+    private static StartsReported[] StartsIn(NodeInventory carrier) =>
+        carrier.Starts is { } report ? [new() { Node = carrier.Node, Incarnation = carrier.Incarnation, Report = report }] : [];
 
     private static object[] ReportsIn(NodeInventory carrier) => carrier switch
     {

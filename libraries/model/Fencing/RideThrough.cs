@@ -16,7 +16,10 @@ internal static class RideThrough
 
     /// <summary>As far as the file shows.</summary>
     public static bool Suits(ClusterNode node) =>
-        node is { KeepsOnLeaseLoss: false, StopsOnLeaseLoss: false } && AreAllPower(node.FenceMethods, MayCutPower);
+        node is { KeepsOnLeaseLoss: false, StopsOnLeaseLoss: false } && IsFencedByPower(node);
+
+    /// <summary>True if, as far as the file shows, each of the node's fence methods cuts its power.</summary>
+    public static bool IsFencedByPower(ClusterNode node) => AreAllPower(node.FenceMethods, MayCutPower);
 
     /// <summary>Confirms <see cref="Suits"/> by the agents' metadata.</summary>
     /// <param name="classified">The node's methods.</param>

@@ -58,10 +58,12 @@ public static class BusTraffic
         // No event for everybody: a cluster.conf holds the passwords of fence devices.
         nameof(ConfigurationPublished) => Published(nameof(ConfigurationPublished), [Scheduler], [Quorum, Scheduler, Executor]),
         // These are sent to the exchange of NodeInventory.
-        nameof(NodeInspected) or nameof(CopiesSearched) or nameof(StraysSurveyed) or nameof(AttributesReported) =>
+        nameof(NodeInspected) or nameof(CopiesSearched) or nameof(StraysSurveyed) or nameof(AttributesReported)
+            or nameof(StartsReported) =>
             new BusRoute(message.Name, [Executor], [Scheduler], IsSent: true),
         nameof(OperateService) or nameof(InspectNode) or nameof(SearchForCopies) or nameof(StopCopies) or nameof(FreezesChanged)
-            or nameof(AttributesChanged) or nameof(RunRollCommand) or nameof(RebootMachine) =>
+            or nameof(AttributesChanged) or nameof(RunRollCommand) or nameof(RebootMachine) or nameof(PrepareStarts)
+            or nameof(WithdrawStarts) =>
             new BusRoute(message.Name, [Scheduler], [Executor], IsSent: true),
         nameof(NotifyInstance) or nameof(InstanceNotified) => new BusRoute(message.Name, [Executor], [Executor], IsSent: true),
         nameof(HeartbeatAnswer) => new BusRoute(nameof(HeartbeatAnswer), [Quorum], [Executor], IsSent: true),

@@ -11,6 +11,7 @@ internal sealed record GuardOptions
         usage: quorate-guard --state DIR --node NAME [options] --serve
                quorate-guard --state DIR --node NAME [options] -- EXECUTOR [ARGUMENT...]
                quorate-guard --state DIR --destroy
+          --runtime DIR         a directory in memory that only a boot empties; with it, a takeover does not wait for the disk
           --agents DIR          where agents are looked up; may be repeated (default /usr/lib/ocf)
           --stop-deadline MS    after the lease's end all is proven stopped within this time, 500 to 600000 (default 5000)
           --escalate WHAT       what follows when it is not: none (go on stopping, start nothing) or reboot (default none)
@@ -32,6 +33,8 @@ internal sealed record GuardOptions
     private const int ExecutorTimeoutMax = 600;
 
     public string StateDirectory { get; private set; } = "";
+
+    public string? RuntimeDirectory { get; private set; }
 
     public NodeName Node { get; private set; } = new("");
 
@@ -107,6 +110,9 @@ internal sealed record GuardOptions
             case "--state":
                 StateDirectory = value;
                 return "";
+            case "--runtime":
+                RuntimeDirectory = value;
+                return value.StartsWith('/') ? "" : $"--runtime {value}: an absolute path is needed";
             case "--node":
                 Node = new NodeName(value);
                 return "";

@@ -61,7 +61,7 @@ async Task<bool> KeepsPromiseAsync()
 {
     TimeSpan retryPause = TimeSpan.FromSeconds(1);
     StopPromise left = StopDeadlineFile.Read(options.StateDirectory, log);
-    if (!left.IsRebooting || left.Deadline == 0 || !StateDirectory.MayHaveLeft(options.StateDirectory))
+    if (!left.IsRebooting || left.Deadline == 0 || !StateDirectory.MayHaveLeft(options.StateDirectory, options.RuntimeDirectory))
     {
         return false;
     }
@@ -78,7 +78,7 @@ async Task<bool> KeepsPromiseAsync()
 
 async Task<int> RunAsync()
 {
-    using StateDirectory state = StateDirectory.Take(options.StateDirectory);
+    using StateDirectory state = StateDirectory.Take(options.StateDirectory, options.RuntimeDirectory);
     string guardId = state.ReadOrMintId();
     IContainment containment = Containments.Choose(options.Containment, guardId, state.Location, log);
     int code = options.IsDestroying ? await DestroyAsync(containment) : await GuardAsync(state, containment);

@@ -116,9 +116,10 @@ internal sealed class ServiceJournal(IGuardDisk state)
 
     /// <summary>Writes a service's entry as it is in memory. Returns the failure, if any; the write is then retried.</summary>
     /// <remarks>An optional write is skipped if it would not change what the next guard does.</remarks>
-    public Task<Exception?> SaveAsync(ServiceName service, bool isRequired) => !isRequired && IsRecoverable(service)
-        ? Task.FromResult<Exception?>(null)
-        : SaveAsync(service, isRequired ? RequiredWait : DiskWriter.OptionalWait);
+    public Task<Exception?> SaveAsync(ServiceName service, bool isRequired) =>
+        TrySaveInMemory(service) || (!isRequired && IsRecoverable(service))
+            ? Task.FromResult<Exception?>(null)
+            : SaveAsync(service, isRequired ? RequiredWait : DiskWriter.OptionalWait);
 
     /// <summary>Writes the incarnation. Returns the failure, if any; the write is then retried.</summary>
     public Exception? Save(IncarnationRecord record) =>
@@ -147,6 +148,22 @@ internal sealed class ServiceJournal(IGuardDisk state)
 
     private static string KeyOf(ServiceName service) => $"journal/{service}";
 
+    /// <summary>A boot may lose the entry before it is on disk. It also ends the service, as the fence of this node would.</summary>
+    private bool TrySaveInMemory(ServiceName service)
+    {
+        lock (_gate)
+        {
+            if (_entries.GetValueOrDefault(service) is not { IsPrepared: true, IsStopProven: false } entry
+                || !state.TryWriteJournalInMemory(entry))
+            {
+                return false;
+            }
+        }
+
+        QueueSave(service);
+        return true;
+    }
+
     private bool IsRecoverable(ServiceName service)
     {
         lock (_gate)
@@ -168,6 +185,11 @@ internal sealed class ServiceJournal(IGuardDisk state)
         lock (_gate)
         {
             entry = _lastWritten[service] = _entries.GetValueOrDefault(service);
+            if (entry is not { IsStopProven: false })
+            {
+                // Under the lock, so that it cannot delete the entry of a start that begins now.
+                state.DeleteJournalInMemory(service);
+            }
         }
 
         if (entry is { IsStopProven: false })

@@ -88,15 +88,19 @@ public static class Membership
         MemberNode AwaitFence(MemberNode member) => MemberFencing.AwaitFence(
             member, previous.GetValueOrDefault(member.Name), rows.GetValueOrDefault(member.Name), situation.Fencing);
 
-        MemberNode AddFencing(MemberNode member) =>
-            MemberFencing.AddTo(member, previous.GetValueOrDefault(member.Name), rows.GetValueOrDefault(member.Name), situation);
+        MemberNode AddFencing(MemberNode member) => MemberFencing.AddTo(
+            member, previous.GetValueOrDefault(member.Name), rows.GetValueOrDefault(member.Name), situation with { Arbiter = arbiter });
 
         // A machine that has not joined may still run services, however long that takes and whichever node restarts meanwhile.
         MemberNode KeepAdopting(MemberNode member) =>
             awaitsNodes && previous.GetValueOrDefault(member.Name) is { IsAdopting: true } ? member with { IsAdopting = true } : member;
 
-        MemberNode DateIt(MemberNode member) =>
-            NodeStability.Date(member, previous.GetValueOrDefault(member.Name), rows.GetValueOrDefault(member.Name)?.State, situation.Now);
+        MemberNode DateIt(MemberNode member)
+        {
+            CompletedFence? late = situation.LateFence?.Node == member.Name ? situation.LateFence : null;
+            LeaseState? lease = late is { IsVoted: true } ? LeaseState.Lost : rows.GetValueOrDefault(member.Name)?.State;
+            return NodeStability.Date(member, previous.GetValueOrDefault(member.Name), lease, late?.At ?? situation.Now);
+        }
     }
 
     private static MemberNode MemberOf(ClusterNode node, LeaseRow? row, ArbiterState arbiter)

@@ -35,4 +35,10 @@ public sealed record MembershipSituation
     internal ImmutableDictionary<NodeName, FenceEvidence> FenceEvidence { get; init; } = [];
 
     internal FenceActivity Fencing { get; init; } = FenceActivity.None;
+
+    /// <inheritdoc cref="Reading.Unrenewable"/>
+    internal ImmutableHashSet<Incarnation> Unrenewable { get; init; } = [];
+
+    /// <summary>A fence without the database that is being stored now. It dates the change of its node.</summary>
+    internal CompletedFence? LateFence { get; init; }
 }

@@ -38,6 +38,9 @@ public sealed record Reading
     public ImmutableSortedDictionary<NodeName, ReplicaSet> MissingReports { get; init; } =
         ImmutableSortedDictionary<NodeName, ReplicaSet>.Empty;
 
+    /// <summary>The lost incarnations whose lease no majority will extend again (rule S15).</summary>
+    internal ImmutableHashSet<Incarnation> Unrenewable { get; init; } = [];
+
     /// <summary>The end of the last time in which this replica reached no other; null if no such time has ended.</summary>
     internal TimeSpan? IsolatedUntil { get; init; }
 

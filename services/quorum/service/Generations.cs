@@ -21,6 +21,9 @@ internal sealed class Generations(
     /// <summary>As of the last tick.</summary>
     public ImmutableArray<FenceDeviceWarning> FenceWarnings { get; set; } = [];
 
+    /// <summary>As of the last tick.</summary>
+    public ImmutableHashSet<Incarnation> Unrenewable { get; set; } = [];
+
     /// <summary>The rows, with all else that this replica knows about the membership.</summary>
     public MembershipSituation SituationOf(ArbiterState arbiter, MembershipChanged? previous, ImmutableArray<LeaseRow> rows) => new()
     {
@@ -31,6 +34,7 @@ internal sealed class Generations(
         FenceWarnings = FenceWarnings,
         FenceEvidence = view.FenceEvidence,
         Fencing = view.Fencing,
+        Unrenewable = Unrenewable,
         EnoughVotesFor = null,
         Timing = timing.Current,
         HighestGenerationSeen = view.Highest.Generation,
@@ -42,7 +46,9 @@ internal sealed class Generations(
     /// <param name="state">Locked before any lease.</param>
     /// <param name="node">The fenced node.</param>
     /// <param name="evidence">Its evidence, if the transaction has changed that.</param>
-    public async Task AdvanceAfterFenceAsync(IQuorumTransaction work, StateRow state, NodeName node, FenceEvidence? evidence)
+    /// <param name="late">The fence, if it took place without the database.</param>
+    public async Task AdvanceAfterFenceAsync(
+        IQuorumTransaction work, StateRow state, NodeName node, FenceEvidence? evidence, CompletedFence? late = null)
     {
         if (view.FirstLook.IsCompleted && state.State.IsTrusted && !view.Highest.IsAheadOf(state.State))
         {
@@ -50,6 +56,7 @@ internal sealed class Generations(
             await AdvanceAsync(work, SituationOf(state.State, state.Membership, [.. await work.Leases.ReadCurrentAsync()]) with
             {
                 FenceEvidence = evidence is null ? view.FenceEvidence : view.FenceEvidence.SetItem(node, evidence),
+                LateFence = late,
             });
         }
     }

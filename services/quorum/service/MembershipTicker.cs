@@ -87,6 +87,7 @@ internal sealed class MembershipTicker(
         view.Note(ArbiterSight.Of(reading.Arbiter));
         timing.Follow(configuration.Current, reading.Rows, failsafe.Leases);
         _watch = _watch.Next(reading, configuration.Current, timing.Current);
+        generations.Unrenewable = reading.Unrenewable;
         failsafe.WarnOfOverdue(_watch, reading, configuration.Current);
         LoopWatchdog.RestartWithin(TimeFencing.StandstillMax(reading, configuration.Current));
         view.DistrustedFor = _watch.HeldFor(Fact.Distrusted(reading.Arbiter));

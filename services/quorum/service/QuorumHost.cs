@@ -15,11 +15,11 @@ using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
 using Quorate.Quorum.Service.Orders;
-using Quorate.Quorum.Service.Pair;
 using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Position;
 using Quorate.Quorum.Service.Restraints;
 using Quorate.Quorum.Service.Store;
+using Quorate.Quorum.Service.Takeovers;
 
 namespace Quorate.Quorum.Service;
 
@@ -145,19 +145,22 @@ public static class QuorumHost
         services.AddSingleton(new FenceAgentSettings(options.FenceAgentDirectoryList(), TimeSpan.FromSeconds(options.FenceTimeoutSeconds)));
         services.AddSingleton<IFenceAgents, FenceAgents>();
         services.AddSingleton<IServerSurvey, ServerSurvey>();
-        services.AddSingleton<FencePermit>();
+        services.AddSingleton(static provider => new FencePermit(
+            provider.GetRequiredService<QuorateOptions>(), provider.GetRequiredService<IServerSurvey>(),
+            provider.GetRequiredService<ActiveConfiguration>(), provider.GetRequiredService<ReplicaView>())
+        {
+            FindVoted = provider.GetRequiredService<SilenceWitness>().FindFenced,
+        });
         services.AddSingleton<FenceWaits>();
         services.AddSingleton<StatusReports>();
         services.AddSingleton<IPowerDebtFile, PowerDebtFile>().AddSingleton<PowerDebts>();
         services.AddSingleton<FencingWorker>();
         services.AddSingleton<FenceCheckRequests>();
-        if (options.PairFenceFile.Length > 0)
-        {
-            services.AddHostedService<PairFenceRecorder>();
-        }
+        services.AddSingleton<EndedIncarnations>().AddSingleton<VotedFence>();
+        services.AddHostedService<FenceVoter>().AddHostedService<FenceRecorder>();
     }
 
-    /// <summary>Maps <c>POST /heartbeats</c>, <c>/silence</c>, <c>/connections</c>, the health checks and <c>/metrics</c>.</summary>
+    /// <summary>Maps <c>POST /heartbeats</c>, <c>/silence</c>, <c>/ended</c>, <c>/connections</c>, health checks and metrics.</summary>
     public static void Map(WebApplication app)
     {
         ApiAccess.Use(app);
@@ -169,6 +172,9 @@ public static class QuorumHost
                 ? Results.Ok(answer)
                 : Results.StatusCode(StatusCodes.Status503ServiceUnavailable)).RequireAuthorization(ApiRole.Node);
         app.MapGet(HttpPeers.Route, static (SilenceWitness witness) => Results.Ok(witness.Report())).RequireAuthorization(ApiRole.Node);
+        app.MapGet(EndedIncarnation.Route, static (EndedIncarnations ends) => ends.List()).RequireAuthorization(ApiRole.Node);
+        app.MapPost(EndedIncarnation.Route, static (EndedIncarnation wanted, EndedIncarnations ends, CancellationToken cancellation) =>
+            ends.WaitAsync(wanted, cancellation)).RequireAuthorization(ApiRole.Node);
         app.MapGet(ConnectionCheck.Route, static async (QuorateOptions options, CancellationToken cancellation) =>
             Results.Ok(options.IsWitness ? await ConnectionCheck.RunAsync(ConnectionCheck.ListFile, cancellation) : []))
             .RequireAuthorization(ApiRole.Node);

@@ -49,11 +49,10 @@ internal sealed class ReplicaReporter(
 
     private ReplicaStatus Status()
     {
-        TimeSpan? age = view is { BeatFailure: null, Leases: { } seen } ? time.GetElapsedTime(seen.Begun) - seen.LookedAt : null;
         return new ReplicaStatus
         {
             TtlMilliseconds = (long)timing.Current.Ttl.TotalMilliseconds,
-            DatabaseAgeMilliseconds = age <= timing.Current.BeatGap ? (long)age.Value.TotalMilliseconds : null,
+            DatabaseAgeMilliseconds = (long?)view.DatabaseAge(time, timing.Current.BeatGap)?.TotalMilliseconds,
             Extensions = [.. Extensions(failsafe.Ledger, time.GetElapsedTime(failsafe.Begun))],
         };
     }

@@ -148,6 +148,11 @@ internal sealed class ReplicaView
     /// <inheritdoc cref="CommitTimes.Shortest"/>
     public TimeSpan CommitTime => _commits.Shortest;
 
+    /// <summary>The time since the last tick read the database; null if that exceeds <paramref name="limit"/>, or it failed.</summary>
+    public TimeSpan? DatabaseAge(TimeProvider time, TimeSpan limit) =>
+        BeatFailure is null && Leases is { } seen && time.GetElapsedTime(seen.Begun) - seen.LookedAt is var age && age <= limit
+            ? age : null;
+
     /// <summary>Records the commit of a tick.</summary>
     public void NoteCommit(TimeSpan duration, TimeSpan ttl) => _commits = _commits.With(duration, ttl);
 

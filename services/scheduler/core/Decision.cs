@@ -14,4 +14,7 @@ public sealed record Decision(ServiceRecord Next, ImmutableArray<Effect> Effects
 
     /// <summary>States passed within this one step, in order, without the first and the last; for the history.</summary>
     public ImmutableArray<Passage> Through { get; init; } = [];
+
+    /// <inheritdoc cref="Draft.At"/>
+    internal DateTimeOffset? At { get; init; }
 }

@@ -25,6 +25,9 @@ internal sealed class Draft(ServiceSituation situation)
     /// <summary>The plan that is being applied; null for an event.</summary>
     public Placement.ServicePlan? Plan { get; set; }
 
+    /// <summary>When the change happened, if that was before this decision, as in a takeover without the database.</summary>
+    public DateTimeOffset? At { get; set => field = value > Next.Since && value < situation.Now ? value : null; }
+
     public bool IsChanged => !ReferenceEquals(Next, situation.Service);
 
     /// <summary>
@@ -47,10 +50,11 @@ internal sealed class Draft(ServiceSituation situation)
             Degradation = state == Next.State ? Next.Degradation : null,
             DisabledFor = state is ServiceState.Starting or ServiceState.Started or ServiceState.Stopped ? null : Next.DisabledFor,
             NoSuccessor = state == Next.State ? Next.NoSuccessor : null,
+            NoSuccessorReason = state == Next.State ? Next.NoSuccessorReason : null,
             NoReplica = state == Next.State ? Next.NoReplica : null,
             Checks = state == Next.State ? Next.Checks : Next.Checks?.In(state, situation.Membership),
             OutrankedSince = state == Next.State ? Next.OutrankedSince : null,
-            Since = state == Next.State ? Next.Since : situation.Now,
+            Since = state == Next.State ? Next.Since : At ?? situation.Now,
             Reason = reason,
         };
         _became = new Passage(state, Next.Owner, reason);
@@ -191,6 +195,13 @@ internal sealed class Draft(ServiceSituation situation)
         NodeName node, Incarnation incarnation, string reason, NodeName? migratedFrom = null,
         CopySearch? search = null, bool adopts = false)
     {
+        TakeOwnership(node, incarnation, reason);
+        Order(NodeAction.Start, node, incarnation, reason, migratedFrom, search, adopts);
+    }
+
+    /// <summary>All of <see cref="BeginStart"/> but the operation.</summary>
+    public void TakeOwnership(NodeName node, Incarnation incarnation, string reason)
+    {
         bool isRestart = Next.Owner == node && Next.OwnerIncarnation == incarnation && Next.Pending is null;
         if (!isRestart && (Next.Owner is not null || !Next.IsIdle))
         {
@@ -233,7 +244,6 @@ internal sealed class Draft(ServiceSituation situation)
             RetryAt = null,
         };
         Become(ServiceState.Starting, reason);
-        Order(NodeAction.Start, node, incarnation, reason, migratedFrom, search, adopts);
     }
 
     /// <summary>Orders the owner to stop. The hard dependents stop first, except in a recovery of a service without followers.</summary>
@@ -334,8 +344,9 @@ internal sealed class Draft(ServiceSituation situation)
 
         ImmutableArray<ServiceName> concerned =
         [
-            .. _seeks || MayHaveMissedDependency() ? [Next.Name] : Array.Empty<ServiceName>(),
-            .. Dependents().Union(DeferredStop.Concerned(situation, Next)).Union(CloneTransitions.Concerned(situation, Next)),
+            .. _seeks || ConcernedServices.MayHaveMissedDependency(situation, Next) ? [Next.Name] : Array.Empty<ServiceName>(),
+            .. ConcernedServices.Dependents(situation, Next).Union(DeferredStop.Concerned(situation, Next))
+                .Union(CloneTransitions.Concerned(situation, Next)),
         ];
         if (!concerned.IsEmpty)
         {
@@ -350,40 +361,6 @@ internal sealed class Draft(ServiceSituation situation)
             _effects.Add(new Effect.NeedsSweep());
         }
 
-        return new Decision(Next, _effects.ToImmutable(), reason) { IsChanged = true, Through = _through.ToImmutable() };
-    }
-
-    /// <summary>The planner leaves a stopping service alone, so it must look again in case a dependency started meanwhile.</summary>
-    /// <remarks>Where services compete, such a stop ends with a sweep instead.</remarks>
-    private bool MayHaveMissedDependency() =>
-        situation.Service is { State: ServiceState.Stopping, StoppedFor: null, Journey: { Intent: Intent.Stop, RequestIds: [] } }
-        && Next.State == ServiceState.Stopped && !situation.Configuration.HasCompetition && situation.Definition?.Needs.Any() == true;
-
-    /// <summary>Who may start, or must stop, because this service came to rest in another state.</summary>
-    private IEnumerable<ServiceName> Dependents()
-    {
-        bool rests = Next.State is ServiceState.Started or ServiceState.Stopped or ServiceState.Disabled or ServiceState.Failed;
-        if (!rests || Next.State == situation.Service.State)
-        {
-            return [];
-        }
-
-        // A follower that has stopped may find another host at once.
-        if (situation is { Definition.Hosts.IsEmpty: false, Service.State: ServiceState.Stopping } && Next.State == ServiceState.Stopped)
-        {
-            return situation.Configuration.TiedTo(Next.Name).Add(Next.Name).Union(situation.Definition.Needs);
-        }
-
-        // What it needs may wait to leave a drained node after it.
-        bool isDraining = situation.Membership.Nodes.Any(node => node.IsDrained);
-        if (!isDraining || situation.Definition is not { } definition)
-        {
-            return situation.Configuration.TiedTo(Next.Name);
-        }
-
-        // If only its colocated dependents kept it from moving, it can start elsewhere now that they have stopped.
-        bool mayMove = Next.State == ServiceState.Stopped && situation.Service.State == ServiceState.Stopping
-            && !new HardDependencies(situation.Configuration).Dependents(Next.Name).IsEmpty;
-        return situation.Configuration.TiedTo(Next.Name).Concat(definition.Needs).Concat(mayMove ? [Next.Name] : []).Distinct();
+        return new Decision(Next, _effects.ToImmutable(), reason) { IsChanged = true, Through = _through.ToImmutable(), At = At };
     }
 }

@@ -24,6 +24,12 @@ public abstract record Effect
     /// <summary>Tell the owner whether the service is frozen.</summary>
     internal sealed record AnnounceFreeze(NodeName Node, Incarnation Incarnation, ServiceName Service, bool IsFrozen) : Effect;
 
+    /// <summary>Give a successor its start. Those of one transaction are sent together.</summary>
+    internal sealed record Prepare(NodeName Node, Incarnation Incarnation, long Session, PreparedStart Start) : Effect;
+
+    /// <summary>Take a successor's start back. Those of one transaction are sent together.</summary>
+    internal sealed record Withdraw(NodeName Node, Incarnation Incarnation, ReservedEpoch Start) : Effect;
+
     /// <summary>Have a node cut off by its devices; the same request again changes nothing.</summary>
     public sealed record Fence(FenceNode Command) : Effect;
 

@@ -13,6 +13,7 @@ public static class EndedLives
             record is { Owner: { } owner, OwnerIncarnation: { } incarnation } ? new(owner, incarnation) : null,
             record.Hold,
             record.Receiver,
+            record.Successor is { } successor ? new(successor.Node, successor.Incarnation) : null,
             record.Pending is { } pending && pending.Incarnation != record.OwnerIncarnation ? new(pending.Node, pending.Incarnation) : null,
         ];
         return named.OfType<Hold>().Where(each => membership.HasEnded(each, record)).Select(each => (each.Node, each.Incarnation));

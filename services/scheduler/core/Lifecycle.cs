@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Successors;
 using Quorate.Scheduler.Core.Workflows;
 
 namespace Quorate.Scheduler.Core;
@@ -17,7 +18,7 @@ public static class Lifecycle
     /// <param name="cause">What happened.</param>
     /// <returns>Always a decision; see <see cref="Decision.IsChanged"/>.</returns>
     /// <exception cref="InvariantViolation">Any exception of the decision, which parks the service (rule S13).</exception>
-    public static Decision Decide(ServiceSituation situation, ServiceEvent cause) => Guarded(situation, draft => cause switch
+    public static Decision Decide(ServiceSituation situation, ServiceEvent cause) => Guarded(situation, cause, draft => cause switch
         {
             ServiceEvent.CommandReceived command => CommandRules.OnCommand(draft, command),
             ServiceEvent.OperationEnded ended => OperationResults.OnOperationEnded(draft, ended.Report),
@@ -31,6 +32,8 @@ public static class Lifecycle
             ServiceEvent.StraySurveyed survey => Health.StrayCopies.OnSurvey(draft, survey),
             ServiceEvent.Verified result => Standbys.FailedVerifications.OnVerified(draft, result),
             ServiceEvent.OwnerEnded ended => NodeLossWorkflow.OnOwnerEnded(draft, ended),
+            ServiceEvent.SuccessorChosen choice => SuccessorWorkflow.OnChosen(draft, choice),
+            ServiceEvent.StartReported report => SuccessorWorkflow.OnReported(draft, report),
             _ => throw new InvariantViolation($"unknown event {cause.GetType().Name}"),
         });
 
@@ -38,7 +41,7 @@ public static class Lifecycle
     /// <param name="situation">The record as it is now, re-read under its lock.</param>
     /// <param name="plan">The planner's word on this service.</param>
     /// <exception cref="InvariantViolation">As for <see cref="Decide"/>.</exception>
-    public static Decision Apply(ServiceSituation situation, ServicePlan plan) => Guarded(situation, draft =>
+    public static Decision Apply(ServiceSituation situation, ServicePlan plan) => Guarded(situation, cause: null, draft =>
     {
         if (plan.Service != situation.Service.Name)
         {
@@ -86,11 +89,11 @@ public static class Lifecycle
         definition.Tree.Children.All(RequestCheck.Is) && definition.Tree.Actions.Any(action => action.Name == "migrate");
 
     /// <summary>Only our own code runs here, so an exception parks this service and does not end the process.</summary>
-    private static Decision Guarded(ServiceSituation situation, Func<Draft, Decision> decide)
+    private static Decision Guarded(ServiceSituation situation, ServiceEvent? cause, Func<Draft, Decision> decide)
     {
         try
         {
-            return decide(new Draft(situation));
+            return SuccessorGate.Review(situation, cause, decide(new Draft(situation)));
         }
         catch (Exception broken) when (broken is not InvariantViolation)
         {

@@ -65,8 +65,10 @@ public sealed class MembershipView
         Generation < sinceGeneration ? OwnerStanding.Unknown : Of(node, incarnation);
 
     /// <summary>What is known about the incarnation that owns a service; null if the service has no owner.</summary>
-    internal OwnerStanding? OfOwner(ServiceRecord record) =>
-        record is { Owner: { } owner, OwnerIncarnation: { } incarnation } ? Of(owner, incarnation, record.Generation) : null;
+    /// <remarks>An owner that has ended counts as lost while its successor may run the service (rule S18).</remarks>
+    internal OwnerStanding? OfOwner(ServiceRecord record) => record is not { Owner: { } owner, OwnerIncarnation: { } incarnation } ? null
+        : Of(owner, incarnation, record.Generation) is var standing && standing == OwnerStanding.Ended
+            && record.Successor?.Session is not null ? OwnerStanding.Lost : standing;
 
     /// <summary>True if an incarnation that a record names has ended.</summary>
     internal bool HasEnded(Hold hold, ServiceRecord record) => Of(hold.Node, hold.Incarnation, record.Generation) == OwnerStanding.Ended;

@@ -31,7 +31,12 @@ public abstract record ServiceEvent
     /// <param name="Incarnation">In which life.</param>
     /// <param name="Entry">Null when it does not name this service.</param>
     /// <param name="Sequence">Grows within that life, by the node's own clock; without it newer than all it ever did.</param>
-    public sealed record InventoryReported(NodeName Node, Incarnation Incarnation, InventoryEntry? Entry, long Sequence = long.MaxValue) : ServiceEvent;
+    public sealed record InventoryReported(NodeName Node, Incarnation Incarnation, InventoryEntry? Entry, long Sequence = long.MaxValue)
+        : ServiceEvent
+    {
+        /// <inheritdoc cref="NodeInventory.Generation"/>
+        internal long Generation { get; init; }
+    }
 
     /// <summary>A node responded to a search.</summary>
     public sealed record CopySearched(NodeName Node, Incarnation Incarnation, CopyFinding Finding) : ServiceEvent;
@@ -51,4 +56,10 @@ public abstract record ServiceEvent
 
     /// <summary>A node's periodic search has found these resources outside cluster control. The list is null if it is undecided.</summary>
     internal sealed record StraySurveyed(NodeName Node, Incarnation Incarnation, IReadOnlyList<FoundResource>? Running) : ServiceEvent;
+
+    /// <summary>The node that should be the service's successor, or why none should.</summary>
+    internal sealed record SuccessorChosen(NodeName? Node, string Reason) : ServiceEvent;
+
+    /// <summary>An executor has reported on the start for which an epoch is reserved.</summary>
+    internal sealed record StartReported(Incarnation Incarnation, long Session, long Epoch, Successors.StartState State) : ServiceEvent;
 }

@@ -201,6 +201,16 @@ public sealed record ServiceRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? NoSuccessor { get; init; }
 
+    /// <summary>While this is set, the record keeps its owner and its resources (rule S18).</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal Successors.Successor? Successor { get; init; }
+
+    /// <summary>Why the last review of a started service gave it no <see cref="Successor"/>.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? NoSuccessorReason { get; init; }
+
     /// <summary>For a role: why none of the running replicas could be promoted.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

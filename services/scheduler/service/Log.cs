@@ -8,6 +8,9 @@ internal static partial class Log
     [LoggerMessage(EventId = 1200, Level = LogLevel.Information, Message = "{Service} epoch {Epoch}: {Reason} ({Cause})")]
     public static partial void DecisionApplied(this ILogger logger, ServiceName service, long epoch, string cause, string reason);
 
+    [LoggerMessage(EventId = 1202, Level = LogLevel.Debug, Message = "{Service}: its successor was reviewed after {Cause}: {Reason}")]
+    public static partial void SuccessorReviewed(this ILogger logger, ServiceName service, string cause, string reason);
+
     [LoggerMessage(EventId = 1201, Level = LogLevel.Debug, Message = "{Service}: no change after {Cause}: {Reason}")]
     public static partial void EventIgnored(this ILogger logger, ServiceName service, string cause, string reason);
 

@@ -188,6 +188,7 @@ public static class SchedulerHost
             .UnboundHandler<NodeReportConsumer, NodeInspected>()
             .UnboundHandler<NodeReportConsumer, CopiesSearched>()
             .UnboundHandler<NodeReportConsumer, StraysSurveyed>()
+            .UnboundHandler<NodeReportConsumer, StartsReported>()
             .UnboundHandler<NodeReportConsumer, AttributesReported>());
         services.AddQuorateEndpoint(QueryQueue, static endpoint => endpoint
             .Hints()

@@ -46,7 +46,7 @@ internal sealed class ExecutorDouble : IAsyncDisposable
             endpoint => endpoint.OfOneLife(TimeSpan.FromSeconds(1), static () => { }).Bounds(1, 1)
                 .On<OperateService>(executor.OperateAsync)
                 .OnSent<InspectNode>(executor.KeepAsync).OnSent<RunRollCommand>(executor.KeepAsync)
-                .OnSent<RebootMachine>(executor.KeepAsync)
+                .OnSent<RebootMachine>(executor.KeepAsync).OnSent<PrepareStarts>(executor.KeepAsync)
                 .On<ConfigurationPublished>((configuration, _, _) =>
                 {
                     executor._configurations.Enqueue(configuration);

@@ -28,4 +28,14 @@ internal sealed class Life(string name, Host host, Life? machine = null)
     public void Pause(bool isPaused) => _isPaused = isPaused;
 
     public override string ToString() => name;
+
+    /// <summary>Creates an object whose signals continue in this process.</summary>
+    public T Create<T>(Func<T> create)
+    {
+        SynchronizationContext? outer = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(Context);
+        T created = create();
+        SynchronizationContext.SetSynchronizationContext(outer);
+        return created;
+    }
 }

@@ -31,7 +31,7 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
 
     /// <summary>True when the replicas of this schedule take part in failsafe.</summary>
     public bool HasFailsafe { get; init; } = seed >= Schedule.FirstFailsafeSeed && !(Schedule.HasClones(seed) && seed % 2 == 0)
-        && !(seed >= Schedule.FirstEditSeed && seed % 3 == 0);
+        && !(seed is >= Schedule.FirstEditSeed and < Schedule.FirstSuccessorSeed && seed % 3 == 0);
 
     /// <summary>True when the executors of this schedule respond to searches; otherwise they are of an older release.</summary>
     public bool HasSearch { get; init; } =
@@ -48,6 +48,9 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
 
     /// <summary>True where services have several resources, and the configuration is stored in the database and edited.</summary>
     public bool HasEdits { get; init; } = Schedule.HasEdits(seed);
+
+    /// <summary>True where the schedulers appoint successors. Otherwise they behave as beside a scheduler of 0.5.0.</summary>
+    public bool HasSuccessors { get; init; } = seed >= Schedule.FirstSuccessorSeed;
 
     public bool IsTold => transcript is not null;
 

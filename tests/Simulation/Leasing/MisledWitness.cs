@@ -11,7 +11,13 @@ internal sealed class MisledWitness(World world, SilenceWitness witness) : ISile
     public void Hear(NodeHeartbeat heartbeat) =>
         witness.Hear(world.Breaks(Mutation.SilenceAboveHeard) ? heartbeat with { Sequence = long.MaxValue } : heartbeat);
 
-    public Reading Annotate(Reading reading) =>
+    public Reading Annotate(Reading reading) => Mislead(reading with
+    {
+        Unrenewable = !world.HasSuccessors ? []
+            : world.Breaks(Mutation.LostSuccessorCleared) ? [.. reading.Rows.Select(row => row.Incarnation)] : reading.Unrenewable,
+    });
+
+    private Reading Mislead(Reading reading) =>
         world.Breaks(Mutation.GapRestartsSilence) ? reading
         : world.Breaks(Mutation.LateLinkIsLost) ? witness.Annotate(reading) with { IsolatedUntil = null }
         : world.Breaks(Mutation.SilenceWithoutTrust)

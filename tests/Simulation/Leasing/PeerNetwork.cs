@@ -20,7 +20,7 @@ internal sealed class PeerNetwork(World world, Network network, Life life, int c
         {
             Post(life, other, () =>
             {
-                PeerReport report = witness.Report();
+                PeerReport report = world.Breaks(Mutation.OneVote) ? WithOwnVote(witness.Report()) : witness.Report();
                 Post(other, life, () =>
                 {
                     timer.Cancel();
@@ -31,6 +31,12 @@ internal sealed class PeerNetwork(World world, Network network, Life life, int c
 
         return response.Task;
     }
+
+    private PeerReport WithOwnVote(PeerReport report) => report with
+    {
+        Ballot = Enumerable.Range(0, count).Select(replicaAt).FirstOrDefault(replica => replica?.Item1 == life)?.Item2.Ballot is { } own
+            ? own with { Voter = own.Voter == $"{Host.Q1}" ? $"{Host.Q2}" : $"{Host.Q1}", CanFence = false, IsFencing = false } : null,
+    };
 
     private bool IsOwnPeer => world.Breaks(Mutation.SilenceOfOneReplica) || world.Breaks(Mutation.ReleaseByOneReplica);
 

@@ -29,9 +29,9 @@ internal sealed class PowerSwitches(SimulatedCluster cluster, Life life) : IFenc
         NodeName node, FenceDevice device, FenceAction action, CancellationToken cancellation)
     {
         _world.Tell($"{life}: runs the fence agent of {device.Name}: {action}");
-        if (action == FenceAction.Off && !HasDurableClaim(node))
+        if (action == FenceAction.Off && !HasDurableClaim(node) && !cluster.SuccessorJudge.WasSilentForMajority(node))
         {
-            _world.Violate($"{life} switches {node} off without a claim on disk");
+            _world.Violate($"{life} switches {node} off without a claim on disk or the silence of a majority");
         }
 
         await _world.Delay(_world.Chance.Between(RunMin, RunMax), life);
@@ -47,7 +47,8 @@ internal sealed class PowerSwitches(SimulatedCluster cluster, Life life) : IFenc
 
     private FenceOutcome Act(NodeMachine machine, FenceAction action)
     {
-        bool lies = _world.Breaks(Mutation.FencingSkipped);
+        bool lies = _world.Breaks(Mutation.FencingSkipped)
+            || (_world.Breaks(Mutation.EndedBeforeStatus) && !HasDurableClaim(machine.Name));
         switch (action)
         {
             case FenceAction.Status:

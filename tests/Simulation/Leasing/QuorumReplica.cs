@@ -10,10 +10,10 @@ using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
 using Quorate.Quorum.Service.Orders;
-using Quorate.Quorum.Service.Pair;
 using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Position;
 using Quorate.Quorum.Service.Restraints;
+using Quorate.Quorum.Service.Takeovers;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Sites;
@@ -33,6 +33,7 @@ internal sealed class QuorumReplica : IBusSender
     private readonly QuorumStore _store;
     private readonly FailsafeResponder _responder;
     private readonly SilenceWitness _witness;
+    private readonly EndedIncarnations _ends;
     private readonly Func<object, Task> _consume;
     private readonly Func<CancellationToken, Task>?[] _loops;
     private long _clockJump;
@@ -76,17 +77,18 @@ internal sealed class QuorumReplica : IBusSender
 
         HeartbeatIntake intake = new(
             _store, configuration, timing, view, () => cluster.Network.Connects(host, Host.Broker), witness, time, Log<HeartbeatIntake>());
-        _responder = new FailsafeResponder(intake, keeper, view, configuration, options, time, Log<FailsafeResponder>());
+        _ends = Life.Create(() => new EndedIncarnations(_witness, view, timing, time));
+        _responder = new FailsafeResponder(intake, keeper, view, configuration, options, _ends, time, Log<FailsafeResponder>());
         OrderKeeper orders = new(time);
         Generations generations = new(configuration, timing, view, time, Log<MembershipTicker>());
-        (FencingWorker fencing, FenceNodeConsumer fenceOrders, PowerDebts debts) =
+        (FencingWorker fencing, FenceNodeConsumer fenceOrders, PowerDebts debts, VotedFence voted) =
             NewFencing(options, configuration, view, orders, generations, time);
         MaintenanceAnswers maintenance = new(_store, configuration, time, Log<MaintenanceAnswers>());
         ReplicaReporter reporter = new(timing, options, view, keeper, this, time);
         MembershipTicker ticker = new(
             _store, configuration, timing, options, failsafe, view, fencing, maintenance, witness, time, generations,
             Log<MembershipTicker>());
-        PairFenceRecorder recorder = new(_store, configuration, view, options, time, generations, Log<PairFenceRecorder>());
+        FenceRecorder recorder = new(_store, configuration, view, options, time, generations, _ends, fencing, Log<FenceRecorder>());
         _loops =
         [
             intake.RunAsync, options.IsWitness ? null : fencing.RunAsync, keeper.RunAsync, ticker.RunAsync, reporter.RunAsync,
@@ -96,6 +98,9 @@ internal sealed class QuorumReplica : IBusSender
             new PeerPoller(peers, _witness, new LeaderReleaser(null, timing, Log<LeaderReleaser>()), timing, time).RunAsync,
             options.IsWitness ? null : _ => cluster.SendOutboxAsync(Life),
             machine?.Pair is null ? null : _ => machine.Facts.RecordAsync(recorder, Life),
+            _world.HasSuccessors && machine?.Pair is null ? recorder.RecordVotedAsync : null,
+            _world.HasSuccessors
+                ? new FenceVoter(_ends, _witness, voted, keeper, configuration, view, timing, options, time).RunAsync : null,
         ];
 
         RestraintKeeper restraints = new(orders, view, Log<RestraintKeeper>());
@@ -137,6 +142,7 @@ internal sealed class QuorumReplica : IBusSender
     /// <summary>Takes a heartbeat over HTTP. <paramref name="respond"/> is not called where the status would be 503.</summary>
     public void Hear(NodeHeartbeat heartbeat, Action<HeartbeatAnswer> respond) => _world.Begin(Life, async () =>
     {
+        _cluster.SuccessorJudge.NoteHeartbeat(Life.Host, heartbeat.Incarnation);
         if (await _responder.RespondAsync(Received(heartbeat), CancellationToken.None) is not { } answer)
         {
             return;
@@ -153,6 +159,10 @@ internal sealed class QuorumReplica : IBusSender
         }
     });
 
+    /// <summary>Takes a successor's request over HTTP. The older release has no such route.</summary>
+    public void AwaitEnd(EndedIncarnation owner, Action<EndedIncarnation[]> respond) =>
+        _world.Begin(Life, async () => respond(_isOldVersion ? [] : await _ends.WaitAsync(owner, CancellationToken.None)));
+
     public Task<bool> TryPublishAsync<T>(T message, CancellationToken cancellationToken = default) where T : class =>
         Task.FromResult(_cluster.SubscribersOf(message).All(queue => _cluster.Bus.Publish(Life.Host, new Envelope(queue, message))));
 
@@ -164,7 +174,7 @@ internal sealed class QuorumReplica : IBusSender
     Task<SendOutcome> IBusSender.AskAsync<T>(T message, string exchangeName, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    private (FencingWorker, FenceNodeConsumer, PowerDebts) NewFencing(
+    private (FencingWorker, FenceNodeConsumer, PowerDebts, VotedFence) NewFencing(
         QuorateOptions options, ActiveConfiguration configuration, ReplicaView view, OrderKeeper orders, Generations generations,
         TimeProvider time)
     {
@@ -174,14 +184,17 @@ internal sealed class QuorumReplica : IBusSender
         FencePermit permit = new(options, new EtcdSurvey(_cluster.Site, Life), votes, view)
         {
             OutlivesPeer = () => machine is { OutlivesPeer: true },
+            FindVoted = _witness.FindFenced,
         };
         FenceWaits waits = new(options, time, Log<FenceWaits>());
         IFenceAgents agents = machine?.AgentsOf(Life) ?? new PowerSwitches(_cluster, Life);
         FenceAgentSettings settings = machine is null ? PowerSwitches.Settings : DeviceAgents.Settings;
         PowerDebtDisk disk = machine is null || _world.Breaks(Mutation.FenceOrderForgotten) ? new() : machine.PowerDebts;
         PowerDebts debts = new(disk, agents, view, time, Log<PowerDebts>());
-        return (new(_store, configuration, agents, settings, options, view, permit, waits, debts, generations, time, Log<FencingWorker>()),
-            new(_store, orders, configuration, view, permit, waits, Log<FenceNodeConsumer>()), debts);
+        FencingWorker worker =
+            new(_store, configuration, agents, settings, options, view, permit, waits, debts, generations, time, Log<FencingWorker>());
+        return (worker, new(_store, orders, configuration, view, permit, waits, Log<FenceNodeConsumer>()), debts,
+            new(_ends, worker, permit, agents, debts, configuration, view, options, time, Log<FencingWorker>()));
     }
 
     // The release before failsafe does not know these two fields.

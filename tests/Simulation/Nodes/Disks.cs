@@ -41,9 +41,19 @@ internal sealed class GuardDisk(NodeMachine machine, Life life) : IGuardDisk, ID
 
     public void WriteOnLeaseLoss(OnLeaseLoss onLeaseLoss) => machine.OnLeaseLoss = onLeaseLoss;
 
-    public IReadOnlyList<JournalEntry> ReadJournal() => [.. machine.Journal.Values];
+    public IReadOnlyList<JournalEntry> ReadJournal() =>
+        [.. JournalRules.Newest(_world.Breaks(Mutation.MemoryJournalLost) ? [] : machine.MemoryJournal.Values, machine.Journal.Values)];
 
-    public Action BeginJournal(JournalEntry entry) => () => machine.Resources.NoteJournaled(machine.Journal[entry.Service] = entry);
+    public bool TryWriteJournalInMemory(JournalEntry entry)
+    {
+        machine.MemoryJournal[entry.Service] = entry with { IsPrepared = false };
+        return true;
+    }
+
+    public void DeleteJournalInMemory(ServiceName service) => machine.MemoryJournal.Remove(service);
+
+    public Action BeginJournal(JournalEntry entry) =>
+        () => machine.Resources.NoteJournaled(machine.Journal[entry.Service] = entry with { IsPrepared = false });
 
     public void DeleteJournal(ServiceName service) => machine.Journal.Remove(service);
 
@@ -58,7 +68,7 @@ internal sealed class GuardDisk(NodeMachine machine, Life life) : IGuardDisk, ID
     public async Task<Exception?> WriteAsync(string key, Func<Action?> begin, TimeSpan timeout)
     {
         _queued[key] = begin;
-        await _world.Delay(_world.Chance.Between(1, WriteMax), life);
+        await _world.Delay(Math.Max(0, machine.DiskHangsUntil - _world.Now) + _world.Chance.Between(1, WriteMax), life);
         Drain();
         return null;
     }
@@ -121,6 +131,7 @@ internal sealed class ExecutorDisk(NodeMachine machine, Life life, LeaseJudge ju
         if (taken is { IsBusy: true, Order.Action: NodeAction.Start } && _world.Now > _openedAt)
         {
             judge.CheckStart();
+            machine.Cluster.SuccessorJudge.CheckTaken(taken.Order);
         }
 
         (ServiceName service, var files) = (taken.Order.Service, machine.Operations.Taken);
@@ -142,6 +153,9 @@ internal sealed class ExecutorDisk(NodeMachine machine, Life life, LeaseJudge ju
             }
         }
     }
+
+    public TakenOperation? NewestOf(ServiceName service) =>
+        _queued.GetValueOrDefault(service) ?? machine.Operations.Taken?.GetValueOrDefault(service);
 
     public bool IsWritten(ServiceName service) => !_queued.ContainsKey(service);
 

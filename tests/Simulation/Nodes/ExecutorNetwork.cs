@@ -4,6 +4,7 @@ using Quorate.Executor.Service.Bus;
 using Quorate.Executor.Service.Leases;
 using Quorate.Hosting.Bus;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Successors;
 
 namespace Quorate.Tests.Simulation.Nodes;
 
@@ -17,6 +18,7 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
     private readonly SimulatedCluster _cluster = machine.Cluster;
     private readonly World _world = machine.Cluster.World;
     private readonly MessageMutations _mutations = new(machine, judge);
+    private readonly StartMessages _starts = new(machine, life);
 
     public bool IsAlive => _cluster.Network.Connects(machine.Host, Host.Broker);
 
@@ -30,7 +32,7 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
         }
         else if (message is not MessageRaised)
         {
-            _cluster.Bus.Publish(machine.Host, new Envelope("scheduler", _mutations.Send(message)));
+            _cluster.Bus.Publish(machine.Host, new Envelope("scheduler", _mutations.Send(_starts.Send(message))));
         }
     }
 
@@ -71,6 +73,7 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
         {
             HeartbeatAnswer answer => Take(answer, inbox.Take),
             OperateService order => Deliver(_mutations.Receive(order, incarnation)),
+            PrepareStarts or WithdrawStarts => Deliver(_starts.Receive(envelope.Message)),
             QuorumDissolved or InspectNode => Deliver(envelope.Message),
             _ => Task.CompletedTask,
         });
@@ -96,6 +99,28 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
         }
 
         return NoProblems;
+    }
+
+    public Task AwaitEndAsync(
+        EndedIncarnation owner, TimeSpan timeout, Action<EndedIncarnation[]> responded, CancellationToken cancellation)
+    {
+        foreach (var replica in _cluster.QuorumReplicas.Where(_ => !_world.Breaks(Mutation.NeverTakesOver)))
+        {
+            _cluster.Network.Post(machine.Host, replica.Life, LagMax, () => replica.AwaitEnd(owner, ends =>
+                _cluster.Network.Post(replica.Life.Host, life, LagMax, () => Respond(ends))));
+        }
+
+        TaskCompletionSource done = new();
+        _world.After((long)timeout.TotalMilliseconds, life, done.SetResult);
+        return done.Task.WaitAsync(cancellation);
+
+        void Respond(EndedIncarnation[] ends)
+        {
+            if (!cancellation.IsCancellationRequested)
+            {
+                responded(_world.Breaks(Mutation.TakenWithoutEnd) ? [owner] : ends);
+            }
+        }
     }
 
     private NodeHeartbeat AsSent(NodeHeartbeat heartbeat) => _world.HasSearch ? heartbeat : heartbeat with { CanSearch = false };

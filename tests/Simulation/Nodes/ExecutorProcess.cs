@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Service;
@@ -26,6 +27,7 @@ internal sealed class ExecutorProcess : IHostApplicationLifetime, IConfiguration
     private readonly NodeMachine _machine;
     private readonly World _world;
     private Action? _stop;
+    private ExecutorDisk? _disk;
 
     public ExecutorProcess(NodeMachine machine, Life guard)
     {
@@ -46,6 +48,9 @@ internal sealed class ExecutorProcess : IHostApplicationLifetime, IConfiguration
     CancellationToken IHostApplicationLifetime.ApplicationStopping => default;
 
     CancellationToken IHostApplicationLifetime.ApplicationStopped => default;
+
+    /// <summary>True if it has accepted an operation at or above that epoch.</summary>
+    public bool HasTaken(ServiceName service, long epoch) => _disk?.NewestOf(service)?.Order.Epoch >= epoch;
 
     public void Kill() => Exit(new ChildExit(null, Signal: 9));
 
@@ -85,7 +90,7 @@ internal sealed class ExecutorProcess : IHostApplicationLifetime, IConfiguration
             Settings = new ExecutorSettings { Node = _machine.Name, StateDirectory = "/proc/simulated" },
             Clock = clock,
             Boot = _machine.Boot,
-            Disk = new ExecutorDisk(_machine, Life, judge),
+            Disk = _disk = new ExecutorDisk(_machine, Life, judge),
             Guard = new GuardClient(Pipes, Pipes),
             Instruments = Instruments,
             Bus = network,

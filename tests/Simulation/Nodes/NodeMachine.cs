@@ -77,6 +77,15 @@ internal sealed class NodeMachine
     /// <summary>On disk: the guard's journal.</summary>
     public SortedDictionary<ServiceName, JournalEntry> Journal { get; } = [];
 
+    /// <summary>Until the next boot: the journal of prepared starts.</summary>
+    public SortedDictionary<ServiceName, JournalEntry> MemoryJournal { get; } = [];
+
+    /// <summary>The last messages that prepared starts here, which the broker may deliver again to a later executor.</summary>
+    public Queue<PrepareStarts> PastStarts { get; } = [];
+
+    /// <summary>True time until which the guard's queued writes wait.</summary>
+    public long DiskHangsUntil { get; set; }
+
     /// <summary>On disk: the operations the executor has taken, of one incarnation.</summary>
     public (Incarnation Of, SortedDictionary<ServiceName, TakenOperation> Taken) Operations { get; set; }
 
@@ -158,6 +167,8 @@ internal sealed class NodeMachine
             Cluster.World.Note($"{Name}: power off ({why})");
             Running.Clear();
             Resources.Running.Clear();
+            MemoryJournal.Clear();
+            Second?.MemoryJournal.Clear();
             Second?.Running.Clear();
             Second?.Resources.Running.Clear();
             Cluster.Judge.Look();

@@ -159,7 +159,7 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         return Member.TakeImage() + (() => State = state);
     }
 
-    public void Record(PairFence fence)
+    public void Record(CompletedFence fence)
     {
         if (Whole is not null)
         {

@@ -78,7 +78,10 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
         store.PlannedGeneration = newest?.Generation;
         store.Configuration.Replace(cluster.Configuration);
         return newest is null ? null : new EvaluationState(
-            newest, work.Seen<MembershipChanged>(EvaluatedMembership), cluster.Configuration, work.Seen<string>(EvaluatedConfiguration));
+            newest, work.Seen<MembershipChanged>(EvaluatedMembership), cluster.Configuration, work.Seen<string>(EvaluatedConfiguration))
+        {
+            HasOlderScheduler = !_world.HasSuccessors,
+        };
     }
 
     /// <summary>Without edits no version is stored, and only a plan is checked against the newest.</summary>
@@ -124,6 +127,9 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     public Task<IReadOnlyList<StoredService>> ReadOnNodeAsync(NodeName node) =>
         SelectAsync(record => record.Owner == node || record.Hold?.Node == node);
 
+    public Task<IReadOnlyList<StoredService>> ReadWithSuccessorAsync(NodeName node) =>
+        SelectAsync(record => record.Successor?.Node == node);
+
     public Task<bool> HasUnsentOperationsAsync() => Task.FromResult(cluster.Store.Outbox.Any(row => row.Message is OperateService));
 
     public async Task<int> CountDeadlinesAsync() => (await SelectAsync(record => record.Pending is not null)).Count;
@@ -153,6 +159,13 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     public async Task WriteAsync(IReadOnlyList<ServiceSaga> sagas)
     {
         await cluster.Store.ReachAsync(work);
+        foreach ((NodeName node, Incarnation incarnation, object message) in SuccessorBatches.Of(sagas))
+        {
+            work.Send(cluster.QueueOf(node, incarnation), message);
+            _ = message is PrepareStarts && _world.Breaks(Mutation.PreparedBeforeCommit)
+                && cluster.Bus.Publish(work.Life.Host, new(cluster.QueueOf(node, incarnation), message));
+        }
+
         foreach (ServiceSaga saga in sagas)
         {
             if (saga.Parked is { } reason)
@@ -278,6 +291,7 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
         { Steps: [{ Input.Event: ServiceEvent.DeadlineDue }], Record.Pending.Attempt: > 2 }
             when _world.Breaks(Mutation.OwnerReplacedOnDeadline) && saga.Record.Journey is null or { RequestIds.IsEmpty: true } =>
             saga.Record with { State = ServiceState.Stopped, Owner = null, OwnerIncarnation = null, Pending = null, Journey = null },
+        { Record.Successor.Withdrawal: not null } when _world.Breaks(Mutation.SuccessorForgotten) => saga.Record with { Successor = null },
         _ => _world.Breaks(Mutation.HoldForgotten) ? saga.Record with { Hold = null } : saga.Record,
     };
 

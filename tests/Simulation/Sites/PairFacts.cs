@@ -4,7 +4,7 @@ using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Service;
-using Quorate.Quorum.Service.Pair;
+using Quorate.Quorum.Service.Takeovers;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Leasing;
 
@@ -29,7 +29,7 @@ internal sealed class PairFacts(Site site, SiteMachine machine)
     public Incarnation? PeerIncarnation { get; private set; }
 
     /// <summary>The proof that the quorum replica is to store.</summary>
-    public PairFence? Fence { get; set; }
+    public CompletedFence? Fence { get; set; }
 
     private PeerFencing Configured => field ??= PeerFencing.Of(
         Peer.FenceMethods, site.Cluster.Configuration.Nodes.Single(node => node.Name == machine.Name).FenceMethods,
@@ -53,9 +53,9 @@ internal sealed class PairFacts(Site site, SiteMachine machine)
         }
     }
 
-    public async Task RecordAsync(PairFenceRecorder recorder, Life replica)
+    public async Task RecordAsync(FenceRecorder recorder, Life replica)
     {
-        for (PairFence? recorded = null; ; await site.World.Delay(RecordInterval, replica))
+        for (CompletedFence? recorded = null; ; await site.World.Delay(RecordInterval, replica))
         {
             if (Fence is { } fence && fence != recorded && await recorder.TryRecordAsync(() => fence, CancellationToken.None))
             {

@@ -69,7 +69,7 @@ public sealed class When_a_fenced_machine_may_be_suspended
 
         public Incarnation? PeerIncarnation => new("b1");
 
-        public void Record(PairFence fence) => Lines.Add(fence.Reason);
+        public void Record(CompletedFence fence) => Lines.Add(fence.Reason);
 
         public void Log(string text) => Lines.Add(text);
     }

@@ -32,8 +32,15 @@ internal static class StatusTable
     public static IEnumerable<string> NodeLines(ClusterView cluster, int width, bool hasColor) =>
         Table(["Node", "Id", "State", "Votes", "Since", "Incarnation"], [.. Nodes(cluster, width)], width, hasColor);
 
-    public static IEnumerable<string> ServiceLines(ClusterView cluster, int width, bool hasColor) =>
-        Table(["Service", "State", "Owner (last)", "Health", "Since", "Reason"], [.. Services(cluster, width)], width, hasColor);
+    /// <summary>The column of successors appears only if a service has one.</summary>
+    public static IEnumerable<string> ServiceLines(ClusterView cluster, int width, bool hasColor)
+    {
+        bool hasSuccessors = cluster.Services.Any(service => service.Successor is not null);
+        string[] Optional(string cell) => hasSuccessors ? [cell] : [];
+        return Table(
+            ["Service", "State", "Owner (last)", "Health", .. Optional("Successor"), "Since", "Reason"],
+            [.. Services(cluster, width, Optional)], width, hasColor);
+    }
 
     /// <summary>The first line: name, quorum, generation, votes, configuration.</summary>
     public static string Headline(ClusterView cluster) => string.Create(
@@ -74,13 +81,15 @@ internal static class StatusTable
         Word(node.State),
         node.State != NodeState.Online ? Color.Red : node.Problems.Count > 0 || cluster.IsUnconfirmed() ? Color.Yellow : Color.Green));
 
-    private static IEnumerable<Row> Services(ClusterView cluster, int width) => cluster.Services.Select(service => new Row(
+    private static IEnumerable<Row> Services(ClusterView cluster, int width, Func<string, string[]> optional) =>
+        cluster.Services.Select(service => new Row(
         [
             service.Name.Value,
             Word(service.State) + (service.Flags.Count > 0 ? $" [{string.Join(' ', service.Flags)}]" : "")
                 + FreshnessText.Mark(service.Freshness),
             OwnerOrLast(service),
             HealthText.Word(service.Health),
+            .. optional(service.Successor?.Value ?? "-"),
             Since(service.Since, width),
             HealthText.Reasons(service),
         ],

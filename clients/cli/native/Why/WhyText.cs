@@ -15,6 +15,7 @@ internal static class WhyText
         return string.Join(Environment.NewLine,
         [
             $"{State(why.Service)}: {why.Service.Reason}",
+            .. SuccessorLines(why.Service),
             $"Current plan: {why.Reason}",
             .. Lines(why.Nodes, why.Node, "selected", "eligible"),
             .. why.Last is { } placed ? [$"Last decided {Terminal.Time(placed.At)}: {placed.Reason}", .. Lines(placed.Nodes, placed.Node,
@@ -31,6 +32,13 @@ internal static class WhyText
         flags += FreshnessText.Mark(service.Freshness);
         return $"{service.Name} is {Word(service.State)}{where}{flags} since {Terminal.Time(service.Since)}";
     }
+
+    private static string[] SuccessorLines(ServiceView service) => service switch
+    {
+        { Successor: { } successor } => [$"Successor: {successor}"],
+        { NoSuccessorReason: { } reason } => [$"No successor: {reason}"],
+        _ => [],
+    };
 
     private static IEnumerable<string> Lines(IReadOnlyList<NodeScoreView> nodes, NodeName? chosen, string isChosen, string isFree)
     {

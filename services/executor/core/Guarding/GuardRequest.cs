@@ -56,6 +56,9 @@ public abstract record GuardRequest
         /// <summary>True for a start that takes over a running copy.</summary>
         public bool Adopts { get; init; }
 
+        /// <summary>True for the start of a successor, which is journaled in memory and does not wait for the disk (rule S18).</summary>
+        public bool IsPrepared { get; init; }
+
         /// <summary>The old name of a renamed service. A rename needs no <see cref="Finish"/>.</summary>
         public ServiceName? RenamedFrom { get; init; }
 

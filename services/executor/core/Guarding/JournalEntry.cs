@@ -61,4 +61,7 @@ public sealed record JournalEntry
 
     /// <summary>True while the guard cleans up after a boot, which has ended all of the service's processes. It is not stored.</summary>
     internal bool IsOfEarlierBoot { get; init; }
+
+    /// <summary>True while the newest operation is a prepared start of this guard. It is not stored.</summary>
+    internal bool IsPrepared { get; init; }
 }

@@ -79,6 +79,7 @@ public static class JournalRules
             Monitor = keepsTree ? known!.Monitor : begin.Monitor,
             Missing = keepsTree ? known!.Missing : begin.Action is NodeAction.Condstop or NodeAction.Condstart ? StillMissing(known!, missing) : missing,
             Unstarted = UnstartedResources.AfterBegin(known, begin),
+            IsPrepared = begin.IsPrepared,
             IsAdopted = begin.Adopts || (begin.Action is not (NodeAction.Start or NodeAction.Receive) && known is { IsAdopted: true }),
         };
     }
@@ -122,4 +123,8 @@ public static class JournalRules
         : known is not { Action: not NodeAction.Stop, IsStopProven: false }
             ? $"{run.Invocation.Action} needs a start of {run.Service} in the journal"
         : null;
+
+    /// <summary>One entry for each service. The disk can lag behind the copy in memory, which is not written after its own epoch.</summary>
+    internal static IEnumerable<JournalEntry> Newest(IEnumerable<JournalEntry> inMemory, IEnumerable<JournalEntry> onDisk) =>
+        inMemory.Concat(onDisk).OrderBy(entry => entry.Service).ThenByDescending(entry => entry.Epoch).DistinctBy(entry => entry.Service);
 }

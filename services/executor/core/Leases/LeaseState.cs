@@ -76,6 +76,12 @@ public sealed record LeaseState
     /// <summary>The replicas that may extend this lease while the database is unavailable (rule S15).</summary>
     public FailsafeReplicas Failsafe { get; init; } = FailsafeReplicas.None;
 
+    /// <summary>The newest sequence that renewed the lease, by a grant or an extension; 0 before the first.</summary>
+    internal long NewestRenewal { get; private init; }
+
+    /// <summary>The same, without the extensions by a single replica that suffice in a pair.</summary>
+    internal long NewestMajorityRenewal { get; private init; }
+
     /// <summary>True if the replicas permit starts on an extension, and none has refused the node since its last grant.</summary>
     internal bool StartsOnExtension => ExtensionPermitsStart && NewestDenial <= NewestGrant;
 
@@ -238,11 +244,14 @@ public sealed record LeaseState
             NewestAnswer = Math.Max(NewestAnswer, answer.Sequence),
         };
         long deadline = sentAt + answer.TtlMilliseconds;
+        bool isMajority = Failsafe.Promise?.IsSatisfiedBy(extending) == true;
         bool counts = !HasEnded && deadline > now && NewestDenial <= NewestGrant
-            && (Failsafe.Promise?.IsSatisfiedBy(extending) == true || (IsKeptUntilFenced && answer.ExtensionPermitsStart == true));
+            && (isMajority || (IsKeptUntilFenced && answer.ExtensionPermitsStart == true));
         return !counts ? state : state with
         {
             DeadlineMilliseconds = Math.Max(DeadlineMilliseconds ?? long.MinValue, deadline),
+            NewestRenewal = Math.Max(NewestRenewal, answer.Sequence),
+            NewestMajorityRenewal = Math.Max(NewestMajorityRenewal, isMajority ? answer.Sequence : 0),
             NewestInFailsafe = GrantedUntil <= now ? Math.Max(NewestInFailsafe, answer.Sequence) : NewestInFailsafe,
 
             // An executor that restarted during the outage has no grant to learn these from.
@@ -257,6 +266,8 @@ public sealed record LeaseState
         DeadlineMilliseconds = Math.Max(DeadlineMilliseconds ?? long.MinValue, sentAt + answer.TtlMilliseconds),
         Ttl = answer.Sequence >= NewestGrant ? TimeSpan.FromMilliseconds(answer.TtlMilliseconds) : Ttl,
         NewestGrant = Math.Max(NewestGrant, answer.Sequence),
+        NewestRenewal = Math.Max(NewestRenewal, answer.Sequence),
+        NewestMajorityRenewal = Math.Max(NewestMajorityRenewal, answer.Sequence),
         GrantedUntil = Math.Max(GrantedUntil, sentAt + answer.TtlMilliseconds),
         GrantedEra = Math.Max(GrantedEra, answer.Arbiter?.Era ?? 0),
         GrantedGeneration = Math.Max(GrantedGeneration, answer.Generation),

@@ -29,6 +29,11 @@ internal interface IGuardDisk
 
     Action BeginJournal(JournalEntry entry);
 
+    /// <summary>Writes an entry where it survives the guard but not a boot. Never waits for a disk; false if it fails.</summary>
+    bool TryWriteJournalInMemory(JournalEntry entry);
+
+    void DeleteJournalInMemory(ServiceName service);
+
     void DeleteJournal(ServiceName service);
 
     void ForgetAgentFiles();

@@ -21,11 +21,13 @@ internal sealed class StateDirectory : IGuardDisk, IDisposable
     private const int FileNameBytes = 12;
 
     private readonly string _path;
+    private readonly string? _runtime;
     private readonly int _lock;
 
-    private StateDirectory(string path, int held)
+    private StateDirectory(string path, string? runtime, int held)
     {
         _path = path;
+        _runtime = runtime;
         _lock = held;
         Writer = new DiskWriter(() => DurableFile.FlushDirectory(Path.Combine(path, "journal")));
     }
@@ -57,7 +59,9 @@ internal sealed class StateDirectory : IGuardDisk, IDisposable
 
     /// <summary>Takes the directory for this process.</summary>
     /// <exception cref="StateDirectoryException">Another guard holds it, or it cannot be used.</exception>
-    public static StateDirectory Take(string path)
+    /// <param name="path">The directory.</param>
+    /// <param name="runtime">A directory in memory that lasts until the machine boots; null for none.</param>
+    public static StateDirectory Take(string path, string? runtime = null)
     {
         try
         {
@@ -90,7 +94,7 @@ internal sealed class StateDirectory : IGuardDisk, IDisposable
             }
 
             File.WriteAllText(holderFile, Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
-            return new StateDirectory(full, held);
+            return new StateDirectory(full, runtime, held);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -99,11 +103,11 @@ internal sealed class StateDirectory : IGuardDisk, IDisposable
     }
 
     /// <summary>Whether something may run that an earlier guard began; true where that cannot be read.</summary>
-    public static bool MayHaveLeft(string path)
+    public static bool MayHaveLeft(string path, string? runtime = null)
     {
         try
         {
-            return ReadJournalIn(path).Any(entry => !entry.IsStopProven);
+            return ReadJournalIn(path, runtime).Any(entry => !entry.IsStopProven);
         }
         catch (Exception failure) when (failure is StateDirectoryException or IOException or UnauthorizedAccessException)
         {
@@ -153,13 +157,35 @@ internal sealed class StateDirectory : IGuardDisk, IDisposable
 
     /// <summary>All services' journals.</summary>
     /// <exception cref="StateDirectoryException">One is unreadable: what it names may run, and cannot be stopped by us.</exception>
-    public IReadOnlyList<JournalEntry> ReadJournal() => ReadJournalIn(_path);
+    public IReadOnlyList<JournalEntry> ReadJournal() => ReadJournalIn(_path, _runtime);
 
-    private static IReadOnlyList<JournalEntry> ReadJournalIn(string path) =>
-        [.. Directory.GetFiles(Path.Combine(path, "journal"), "*.json")
-            .Select(file => Read(file, GuardJson.Default.JournalEntry))
-            .OfType<JournalEntry>()
-            .OrderBy(entry => entry.Service)];
+    private static IReadOnlyList<JournalEntry> ReadJournalIn(string path, string? runtime) =>
+        [.. JournalRules.Newest(Directory.Exists(runtime) ? ReadEntriesIn(runtime) : [], ReadEntriesIn(Path.Combine(path, "journal")))];
+
+    private static IEnumerable<JournalEntry> ReadEntriesIn(string directory) =>
+        Directory.GetFiles(directory, "*.json").Select(file => Read(file, GuardJson.Default.JournalEntry)).OfType<JournalEntry>();
+
+    public bool TryWriteJournalInMemory(JournalEntry entry)
+    {
+        if (_runtime is null)
+        {
+            return false;
+        }
+
+        try
+        {
+            // The entries can hold passwords.
+            Directory.CreateDirectory(_runtime, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            string file = Path.Combine(_runtime, FileNameOf(entry.Service));
+            File.WriteAllBytes($"{file}.new", JsonSerializer.SerializeToUtf8Bytes(entry, GuardJson.Default.JournalEntry));
+            File.Move($"{file}.new", file, overwrite: true);
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Begins to write one service's journal; see <see cref="DurableFile.Begin"/>.</summary>
     public Action BeginJournal(JournalEntry entry) =>
@@ -168,14 +194,24 @@ internal sealed class StateDirectory : IGuardDisk, IDisposable
     /// <summary>Forgets one service.</summary>
     public void DeleteJournal(ServiceName service) => File.Delete(JournalFile(service));
 
+    public void DeleteJournalInMemory(ServiceName service)
+    {
+        if (Directory.Exists(_runtime))
+        {
+            File.Delete(Path.Combine(_runtime, FileNameOf(service)));
+        }
+    }
+
     public void Dispose() => _ = Libc.Close(_lock);
 
     private string OnLeaseLossFile => Path.Combine(_path, "on-lease-loss.json");
 
     private string IncarnationFile => Path.Combine(_path, "incarnation.json");
 
-    private string JournalFile(ServiceName service) => Path.Combine(
-        _path, "journal", $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(service.Value)).AsSpan(0, FileNameBytes))}.json");
+    private string JournalFile(ServiceName service) => Path.Combine(_path, "journal", FileNameOf(service));
+
+    private static string FileNameOf(ServiceName service) =>
+        $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(service.Value)).AsSpan(0, FileNameBytes))}.json";
 
     private static T? Read<T>(string file, JsonTypeInfo<T> type) where T : class
     {

@@ -89,6 +89,8 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
                 .OnSent(Handler<RunRollCommand>(inbox.Take))
                 .OnSent(Handler<RebootMachine>(inbox.Take))
                 .OnSent(Handler<FreezesChanged>(inbox.Take))
+                .OnSent(Handler<PrepareStarts>(inbox.Take))
+                .OnSent(Handler<WithdrawStarts>(inbox.Take))
                 .OnSent(Handler<AttributesChanged>(inbox.Take)),
             RetryPause, cancellation);
 

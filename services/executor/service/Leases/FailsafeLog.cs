@@ -15,7 +15,7 @@ internal static partial class FailsafeLog
 
     [LoggerMessage(EventId = 1372, Level = LogLevel.Warning,
         Message = "Failsafe is active: the quorum replicas extend this node's lease without the database. Running services continue; "
-            + "commands and recovery wait for the database")]
+            + "commands, and recovery without a successor, wait for the database")]
     public static partial void FailsafeActive(this ILogger logger);
 
     [LoggerMessage(EventId = 1373, Level = LogLevel.Information,

@@ -54,6 +54,17 @@ internal sealed class HeartbeatLoop(
     private bool _isUnreachableTold;
     private bool _isRejected;
 
+    /// <summary>Called with each response, after the lease has taken it.</summary>
+    public Action<HeartbeatAnswer>? Responded { get; set; }
+
+    /// <inheritdoc cref="NodeHeartbeat.IsUrgent"/>
+    public bool IsUrgent { get; set; }
+
+    public bool IsHandingOver => _isHandingOver;
+
+    /// <summary>Sends the next heartbeat at once.</summary>
+    public void Hurry() => _hurry.Raise();
+
     /// <summary>Beats until cancelled, or until goodbye is to be said.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -145,6 +156,8 @@ internal sealed class HeartbeatLoop(
             // The inventory makes the scheduler repeat the starts that failsafe did not permit.
             TellInventory();
         }
+
+        Responded?.Invoke(answer);
     }
 
     /// <summary>An order may have got lost: says what runs here out of turn, and the scheduler sees from it what this node has not heard of.</summary>
@@ -224,6 +237,7 @@ internal sealed class HeartbeatLoop(
         Leaving = isLeaving,
         CanSearch = true,
         StartsOnExtension = state.StartsOnExtension && state.IsValidAt(parts.Clock.Now),
+        IsUrgent = IsUrgent,
         Boot = parts.Boot,
         IsAdopting = parts.Adoption.IsOpen,
     };

@@ -18,6 +18,9 @@ internal interface IQuorumEndpoints
     Task<IReadOnlyList<string>> SendAsync(
         NodeHeartbeat heartbeat, TimeSpan timeout, Action<HeartbeatAnswer> answered, CancellationToken cancellation);
 
+    /// <summary>Waits at every replica for the end of an incarnation. Each list is passed on as it arrives, from any thread.</summary>
+    Task AwaitEndAsync(EndedIncarnation owner, TimeSpan timeout, Action<EndedIncarnation[]> responded, CancellationToken cancellation);
+
     /// <summary>Has a witness among the replicas run its <see cref="ConnectionCheck"/>. A silent one reports nothing.</summary>
     Task<BlockedConnection[]> CheckConnectionsAsync(CancellationToken cancellation);
 }
@@ -64,20 +67,34 @@ internal sealed class QuorumEndpoints : IQuorumEndpoints, IDisposable
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(ConnectionCheck.TimeMax + TimeSpan.FromSeconds(1));
-        return [.. (await Task.WhenAll(_addresses.Select(address => CheckConnectionsAsync(address, limit.Token)))).SelectMany(all => all)];
+        BlockedConnection[][] found = await Task.WhenAll(
+            _addresses.Select(address => TryListAsync<BlockedConnection>(address, ConnectionCheck.Route, body: null, limit.Token)));
+        return [.. found.SelectMany(all => all)];
+    }
+
+    public async Task AwaitEndAsync(
+        EndedIncarnation owner, TimeSpan timeout, Action<EndedIncarnation[]> responded, CancellationToken cancellation)
+    {
+        // Slightly longer than the replica waits, because a request that times out costs the next one a TLS handshake.
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(timeout * 1.25);
+        await Task.WhenAll(_addresses.Select(async address =>
+            responded(await TryListAsync<EndedIncarnation>(address, EndedIncarnation.Route, owner, limit.Token))));
     }
 
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
 
-    private async Task<BlockedConnection[]> CheckConnectionsAsync(Uri address, CancellationToken cancellation)
+    /// <summary>Empty if the replica does not respond.</summary>
+    private async Task<T[]> TryListAsync<T>(Uri address, string route, object? body, CancellationToken cancellation)
     {
         try
         {
-            using HttpRequestMessage request = new(HttpMethod.Get, new Uri(address, $".{ConnectionCheck.Route}"));
+            using HttpRequestMessage request = new(body is null ? HttpMethod.Get : HttpMethod.Post, new Uri(address, $".{route}"));
+            request.Content = body is null ? null : JsonContent.Create(body, options: Json);
             request.Headers.Authorization = _token;
             using HttpResponseMessage response = await _client.SendAsync(request, cancellation);
-            return await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<BlockedConnection[]>(Json, cancellation) ?? [];
+            return await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<T[]>(Json, cancellation) ?? [];
         }
         catch (Exception failure) when (failure is HttpRequestException or JsonException or OperationCanceledException)
         {

@@ -48,7 +48,8 @@ internal sealed class OperationFiles(string root, Incarnation incarnation, ILogg
     {
         string text = JsonSerializer.Serialize(taken, Json);
         ServiceName service = taken.Order.Service;
-        return _disk.Write(service.Value, () => Save(service, text), taken.MayBeWrittenLater ? ShortWait : DiskWriter.OptionalWait);
+        TimeSpan wait = !taken.MayBeWrittenLater ? DiskWriter.OptionalWait : taken.Order.IsPrepared ? TimeSpan.Zero : ShortWait;
+        return _disk.Write(service.Value, () => Save(service, text), wait);
     }
 
     public bool IsWritten(ServiceName service) => _disk.IsWritten(service.Value);

@@ -26,6 +26,7 @@ internal sealed class OperationJournal(GuardClient guard, ILogger logger)
             Stop = local.Stop,
             Monitor = local.Monitor,
             Adopts = order.Adopts,
+            IsPrepared = order.IsPrepared,
             RenamedFrom = isRename ? order.RenamedFrom : null,
             RenamedBelowEpoch = isRename ? order.RenamedBelowEpoch : 0,
         };

@@ -13,6 +13,7 @@ using Quorate.Executor.Service.Guard;
 using Quorate.Executor.Service.Health;
 using Quorate.Executor.Service.Leases;
 using Quorate.Executor.Service.Operations;
+using Quorate.Executor.Service.Successors;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Executor.Service.Sessions;
@@ -60,9 +61,13 @@ internal sealed class ExecutorSession : IDisposable
         OperationIntake operations = new(parts, _greeting, _work, _lease, firstLease, _store, facts, _actors, _handOver.NoteProgress);
         CopySearches searches = new(LoadAsync, _actors.FindCopyAsync, _reporter.SendFindings, parts.Clock);
         NodeInspector inspector = new(parts, _greeting, _reports, _reporter.SendInspection, IsManaged, _reserver);
+        SuccessorList starts = new(parts.Clock.Now, _work, _store);
+        Takeover takeover = new(parts, _greeting, starts, _lease, _heartbeats, operations);
+        StartPreparation preparation = new(_greeting.Incarnation, starts, takeover, _work, _reporter, LoadAsync);
+        (_reporter.Starts, _heartbeats.Responded) = (starts.Report, takeover.Note);
         _inbox = new(
             _heartbeats, _reporter, _lease, operations, _recorder, parts.Configurations, _reserver, _context.Exports, searches, _joining,
-            inspector, parts.Roll, _work.Token);
+            inspector, parts.Roll, preparation, _work.Token);
         Restored.Resume(hello, _store, _actors, parts.Clock);
     }
 

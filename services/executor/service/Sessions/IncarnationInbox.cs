@@ -5,6 +5,7 @@ using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Exports;
 using Quorate.Executor.Service.Leases;
 using Quorate.Executor.Service.Rolls;
+using Quorate.Executor.Service.Successors;
 using Quorate.Hosting.Bus;
 
 namespace Quorate.Executor.Service.Sessions;
@@ -13,7 +14,7 @@ namespace Quorate.Executor.Service.Sessions;
 internal sealed class IncarnationInbox(
     HeartbeatLoop heartbeats, NodeReporter reporter, LeaseKeeper lease, OperationIntake operations, OperationRecorder recorder,
     IConfigurationCache configurations, UnitReserver reserver, ExportHandshake exports, CopySearches searches, JoinProbe joining,
-    NodeInspector inspector, RollRunner? roll, CancellationToken ending) : IIncarnationInbox
+    NodeInspector inspector, RollRunner? roll, StartPreparation starts, CancellationToken ending) : IIncarnationInbox
 {
     public void Connected() => heartbeats.TellAgain();
 
@@ -49,6 +50,12 @@ internal sealed class IncarnationInbox(
             case FreezesChanged freezes:
                 recorder.SetFrozen(freezes.Frozen, isFrozen: true);
                 recorder.SetFrozen(freezes.Unfrozen, isFrozen: false);
+                break;
+            case PrepareStarts prepared:
+                starts.Take(prepared);
+                break;
+            case WithdrawStarts withdrawn:
+                starts.Take(withdrawn);
                 break;
             case RunRollCommand command:
                 _ = roll?.StartAsync(command);

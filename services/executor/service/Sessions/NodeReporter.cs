@@ -15,7 +15,18 @@ internal sealed class NodeReporter(
     /// <summary>Its report is repeated with each inventory. Null under a guard that cannot run clones.</summary>
     public AttributeExchange? Attributes { get; set; }
 
-    public void SendInventory() => parts.Bus.Publish(Inventory() with { Runs = reports.Take() });
+    /// <summary>Returns the report that is repeated with each inventory.</summary>
+    public Func<PreparedStartReport>? Starts { get; set; }
+
+    public void SendInventory() => SendStarts(Starts?.Invoke());
+
+    /// <summary>Sends an inventory with this report.</summary>
+    public void SendStarts(PreparedStartReport? report)
+    {
+        NodeInventory inventory = Inventory() with { Runs = reports.Take() };
+        parts.Bus.Publish(report is null ? inventory
+            : Carriers.Wrap(new StartsReported { Node = greeting.Node, Incarnation = greeting.Incarnation, Report = report }, inventory));
+    }
 
     public void SendInspection(NodeInspection inspection, IReadOnlyList<AgentRun>? runs)
     {
@@ -46,6 +57,7 @@ internal sealed class NodeReporter(
         Node = greeting.Node,
         Incarnation = greeting.Incarnation,
         Sequence = parts.Clock.Now,
+        Generation = parts.Witness.Highest?.Generation ?? 0,
         Services = services(),
         AcceptsInspection = true,
         Attributes = Attributes?.Report(),

@@ -13,7 +13,8 @@ internal sealed class OperationIntake(
     SessionParts parts, GuardReport.Hello greeting, SessionWork work, LeaseKeeper lease, FirstLease firstLease, OperationStore store,
     FactStore facts, ActorRegistry actors, Action queued)
 {
-    public void Take(OperateService order) => Take(order, firstLease.HasRoom ? FirstLease.GrantsMax : 0);
+    /// <summary>A prepared start never waits, because its withdrawal could be confirmed meanwhile.</summary>
+    public void Take(OperateService order) => Take(order, firstLease.HasRoom && !order.IsPrepared ? FirstLease.GrantsMax : 0);
 
     /// <summary><paramref name="waits"/> is the number of grants for which a start may still wait.</summary>
     private void Take(OperateService order, int waits)

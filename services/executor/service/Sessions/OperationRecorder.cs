@@ -17,6 +17,7 @@ internal sealed class OperationRecorder(
         OperationEnded answer = result with
         {
             EndedAt = parts.Clock.Now, CheckResult = actors.Find(result.Service)?.Checks?.Result, Facts = facts.After(result),
+            TakenOverAt = store.Find(result.Service)?.Order.IsPrepared == true ? parts.TimeOfDay?.GetUtcNow() : null,
         };
         lock (work.Gate)
         {

@@ -98,7 +98,7 @@ internal static class MachineFiles
         Secret("quorum-token", cluster.Get(machine.Node).NodeToken(), "quorate"),
         Replica(cluster, machine.Node, "quorum", machine.Listener(Ports.Quorum, "*"), Ports.QuorumLocal,
         [
-            $"Quorate__QuorumUrls={QuorumUrls(cluster, machine.Node)}", $"Quorate__TokenFile={SecretsDirectory}/quorum-token",
+            .. ReplicaAccess(cluster, machine.Node),
             .. MachineLayout.When(cluster.RunsEtcd(machine.Node), $"Quorate__EtcdUrls=https://{machine.Node}:{Ports.Etcd}"),
             .. MachineLayout.When(cluster.IsPairWithoutWitness, $"Quorate__PairFenceFile={PairStatus.FenceFile}"),
             .. MachineLayout.When(cluster.IsPair && cluster.IsServer(machine.Node), $"Quorate__FencePermitFile={PairStatus.PermitFile}"),
@@ -113,8 +113,11 @@ internal static class MachineFiles
         Secret("operator", BrokerAccounts.Url(cluster, BusParty.Operator, machine.Node), "root"),
         Secret("observer", BrokerAccounts.Url(cluster, BusParty.Observer, machine.Node), "root"),
         Replica(cluster, machine.Node, "scheduler", machine.Listener(Ports.Scheduler, "*"), Ports.SchedulerLocal,
-            $"Quorate__ServerReportFile={MachinePaths.ReportFile}"),
+            [$"Quorate__ServerReportFile={MachinePaths.ReportFile}", .. ReplicaAccess(cluster, machine.Node)]),
     ];
+
+    private static string[] ReplicaAccess(ClusterRecord cluster, string node) =>
+        [$"Quorate__QuorumUrls={QuorumUrls(cluster, node)}", $"Quorate__TokenFile={SecretsDirectory}/quorum-token"];
 
     /// <summary>Replaces the generated block, and keeps the tokens that operators added.</summary>
     private static string Tokens(ClusterRecord cluster, string existing)

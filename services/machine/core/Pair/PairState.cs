@@ -60,7 +60,7 @@ internal sealed record PairState(PairPhase Phase, long Term)
 /// <summary>If both servers have one for the same term, a device has not switched its machine, and both have continued.</summary>
 /// <param name="Term">The term that the servers shared before.</param>
 /// <param name="Fence">Null if the peer's node was not running.</param>
-internal sealed record PeerTakeover(long Term, PairFence? Fence);
+internal sealed record PeerTakeover(long Term, CompletedFence? Fence);
 
 /// <summary>What a server of a pair tells its peer.</summary>
 internal sealed record PairReport(PairPhase Phase, long Term)

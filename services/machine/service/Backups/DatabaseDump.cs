@@ -17,6 +17,7 @@ internal sealed class DatabaseDump(BackupArchive archive, LocalMachine machine)
                 UPDATE scheduler_roll SET state = 'Cancelled', version = version + 1 WHERE state IN ('Running', 'Paused');
                 INSERT INTO scheduler_gap SELECT MAX(confirmed_at), extract(epoch FROM now()) * 1000 FROM scheduler_confirmation
                 HAVING COUNT(*) > 0 ON CONFLICT DO NOTHING;
+                UPDATE scheduler_service SET successor = NULL;
             END IF;
         END $$;
         """;

@@ -14,7 +14,7 @@ internal interface IFencingServer
     Incarnation? PeerIncarnation { get; }
 
     /// <summary>Hands the proof to the quorum replica.</summary>
-    void Record(PairFence fence);
+    void Record(CompletedFence fence);
 
     void Log(string text);
 }

@@ -59,8 +59,8 @@ internal sealed class PairMachine(
 
     public void Save(PairState state) => machine.Host.Write(new(StateFile, MachineJson.Write(state), "root"));
 
-    public void Record(PairFence fence) =>
-        machine.Host.Write(new(PairStatus.FenceFile, JsonSerializer.Serialize(fence, PairFenceJson.Default.PairFence)));
+    public void Record(CompletedFence fence) =>
+        machine.Host.Write(new(PairStatus.FenceFile, JsonSerializer.Serialize(fence, PairFenceJson.Default.CompletedFence)));
 
     public PeerConfirmation TakeConfirmation()
     {

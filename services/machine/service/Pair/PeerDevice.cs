@@ -20,7 +20,7 @@ internal sealed class PeerDevice(PeerFencer fencer, IPairMachine machine, TimePr
         SwitchOn,
     }
 
-    public PairFence? LastFence => fencer.LastFence;
+    public CompletedFence? LastFence => fencer.LastFence;
 
     public bool IsBusy => _job is { Result.IsCompleted: false };
 

@@ -21,7 +21,7 @@ internal sealed class PeerFencer(PairNames names, PairState first, IFencingServe
     public bool HasStoppedGuest { get; private set; } = first is { OwesPower: true, HasStoppedGuest: true };
 
     /// <summary>The last proof, without its attempts.</summary>
-    public PairFence? LastFence { get; private set; }
+    public CompletedFence? LastFence { get; private set; }
 
     /// <param name="mayCut">A method that does not begin at once waits until this is true.</param>
     /// <param name="cancellation">Ends the attempt. A command that was sent may still take effect.</param>

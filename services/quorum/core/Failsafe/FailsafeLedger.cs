@@ -109,7 +109,9 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
             missing = unreported.IsMajorityOf(lease.Replicas) ? missing.SetItem(lease.Node, unreported) : missing;
         }
 
-        return reading with { ExtendedAt = ExtendedAt, MissingReports = missing };
+        IEnumerable<LeaseRow> closed =
+            reading.Rows.Where(row => isTrusted && row.State == LeaseState.Lost && !missing.ContainsKey(row.Node));
+        return reading with { ExtendedAt = ExtendedAt, MissingReports = missing, Unrenewable = [.. closed.Select(row => row.Incarnation)] };
     }
 
     private FailsafeLedger WithExtension(KnownLease lease, TimeSpan now) => this with

@@ -31,6 +31,7 @@ internal static class MemberFencing
         return member with
         {
             Boot = row?.Boot,
+            UnrenewableSince = UnrenewableSince(member, before, situation),
             FenceDevices = devices.Length == 0 ? null : devices,
             RidesThroughUntil = row is null || member is not { State: NodeState.Lost, OnLeaseLoss: OnLeaseLoss.Keep } ? null
                 // A lost node does not learn of an edit.
@@ -40,4 +41,12 @@ internal static class MemberFencing
                 : null,
         };
     }
+
+    /// <summary>It only serves to clear a successor. In a pair, one replica alone extends a lease, so that no report ends it.</summary>
+    private static long? UnrenewableSince(MemberNode member, MemberNode? before, MembershipSituation situation) =>
+        member is not { State: NodeState.Lost, Incarnation: { } incarnation } ? null
+        : before is { UnrenewableSince: { } since } && before.Incarnation == incarnation ? since
+        : situation.Unrenewable.Contains(incarnation) && situation.Configuration.FindNode(member.Name) is not { KeepsOnLeaseLoss: true }
+            && situation.Configuration.Nodes.Any(node => node.HasFenceDevice) ? situation.Arbiter.Generation
+        : null;
 }

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
+using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Core.Takeovers;
 
 namespace Quorate.Quorum.Core.Peers;
 
@@ -7,7 +9,17 @@ namespace Quorate.Quorum.Core.Peers;
 /// <param name="Replica">Its name.</param>
 /// <param name="Nodes">The incarnations that have missed a heartbeat.</param>
 /// <param name="Primary">Null while the database primary responds.</param>
-internal sealed record PeerReport(string Replica, ImmutableArray<NodeSilence> Nodes, PrimarySilence? Primary = null);
+internal sealed record PeerReport(string Replica, ImmutableArray<NodeSilence> Nodes, PrimarySilence? Primary = null)
+{
+    /// <summary>The node on whose machine the replica runs; empty if it has none.</summary>
+    public string Machine { get; init; } = "";
+
+    /// <summary>Null unless a successor waits for a fence that the replica could vote for.</summary>
+    public Ballot? Ballot { get; init; }
+
+    /// <summary>The fences that the replica knows of, and has not seen in the database.</summary>
+    public ImmutableArray<CompletedFence> Fences { get; init; } = [];
+}
 
 /// <summary>The time since a replica received the last heartbeat of an incarnation.</summary>
 internal sealed record NodeSilence(NodeName Node, Incarnation Incarnation, long Milliseconds);

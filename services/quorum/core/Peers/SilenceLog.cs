@@ -27,24 +27,55 @@ internal sealed record SilenceLog(QuorumTiming Timing)
 
     private TimeSpan? IsolatedUntil { get; init; }
 
+    private Reading? Stored { get; init; }
+
+    /// <summary>What this replica last read from the database; null if it has read nothing since its start.</summary>
+    public Reading? LastReading => Stored is null ? null : Stored with { IsolatedUntil = IsolatedUntil };
+
     public SilenceLog WithHeartbeat(NodeHeartbeat heartbeat, TimeSpan now)
     {
         (NodeName, Incarnation) life = (heartbeat.Node, heartbeat.Incarnation);
         if (Lives.TryGetValue(life, out Heard known))
         {
-            return this with { Lives = Lives.SetItem(life, new Heard(Math.Max(known.Sequence, heartbeat.Sequence), now)) };
+            TimeSpan since = now - known.At <= Timing.BeatGap ? known.SteadySince : now;
+            return this with { Lives = Lives.SetItem(life, new Heard(Math.Max(known.Sequence, heartbeat.Sequence), now, since)) };
         }
 
         var kept = Lives.RemoveRange(Lives.Where(pair => IsForgotten(pair.Value, now)).Select(pair => pair.Key));
-        return this with { Lives = kept.Count < LivesMax ? kept.Add(life, new Heard(heartbeat.Sequence, now)) : kept };
+        return this with { Lives = kept.Count < LivesMax ? kept.Add(life, new Heard(heartbeat.Sequence, now, now)) : kept };
     }
 
     /// <summary>Forgets the incarnations that have ended or may be silent.</summary>
     public SilenceLog WithReading(Reading reading) => this with
     {
-        Lives = Lives.RemoveRange(Lives.Keys.Except(
-            reading.Rows.Where(row => !row.HasEnded && !row.MayBeSilent(reading.Arbiter)).Select(row => (row.Node, row.Incarnation)))),
+        Stored = reading,
+        Lives = (
+            from row in reading.Rows
+            where !row.HasEnded && !row.MayBeSilent(reading.Arbiter) && Lives.ContainsKey((row.Node, row.Incarnation))
+            let heard = Lives[(row.Node, row.Incarnation)]
+            select KeyValuePair.Create(
+                (row.Node, row.Incarnation),
+                row.Sequence > Math.Max(heard.Sequence, heard.Stored.Sequence)
+                    ? heard with { Stored = (row.Sequence, reading.EndedAt) } : heard))
+            .ToImmutableDictionary(),
     };
+
+    /// <summary>When the row's machine last showed life: a heartbeat, a stored renewal, or a response of its own replica.</summary>
+    /// <returns>Null if this replica has never heard the incarnation.</returns>
+    public TimeSpan? LastSignOf(LeaseRow row) => !Lives.ContainsKey((row.Node, row.Incarnation)) ? null : Lives
+        .Where(life => life.Key.Node == row.Node).SelectMany(life => new[] { life.Value.At, life.Value.Stored.At })
+        .Concat(Peers.Values.Where(peer => peer.Report.Machine == row.Node.Value).Select(peer => peer.ReceivedAt)).Max();
+
+    /// <summary>Since when the row's heartbeats have arrived without a gap; null during one.</summary>
+    public TimeSpan? HeardSince(LeaseRow row, TimeSpan now) =>
+        Lives.TryGetValue((row.Node, row.Incarnation), out Heard heard) && now - heard.At <= Timing.BeatGap ? heard.SteadySince : null;
+
+    /// <summary>The nodes that another replica was fencing without the database within the last ttl.</summary>
+    public IEnumerable<NodeName> FindFenced(TimeSpan now) =>
+        from peer in Peers.Values
+        let ballot = peer.Report.Ballot
+        where ballot is { IsFencing: true } && now - peer.AskedAt <= Timing.Ttl
+        select ballot.Node;
 
     /// <summary>A peer vouches for the time in which it responded without a gap.</summary>
     public SilenceLog WithReport(int peer, PeerReport report, TimeSpan askedAt, TimeSpan now)
@@ -99,7 +130,11 @@ internal sealed record SilenceLog(QuorumTiming Timing)
 
     private bool IsForgotten(Heard heard, TimeSpan now) => now - heard.At > Timing.Ttl * HorizonTtls;
 
-    private readonly record struct Heard(long Sequence, TimeSpan At);
+    private readonly record struct Heard(long Sequence, TimeSpan At, TimeSpan SteadySince)
+    {
+        /// <summary>A later heartbeat that another replica has stored, and when this one read that.</summary>
+        public (long Sequence, TimeSpan At) Stored { get; init; }
+    }
 
     private sealed record Peer(PeerReport Report, TimeSpan RespondsSince, TimeSpan AskedAt, TimeSpan ReceivedAt)
     {

@@ -5,13 +5,14 @@ using Quorate.Hosting.Telemetry.Metrics;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Failsafe;
 using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Takeovers;
 
 namespace Quorate.Quorum.Service.Failsafe;
 
 /// <summary>Responds to heartbeats over HTTP: from the database, or with an extension when that fails or is late (rule S15).</summary>
 internal sealed class FailsafeResponder(
     HeartbeatIntake intake, FailsafeKeeper keeper, ReplicaView view, ActiveConfiguration configuration, QuorateOptions options,
-    TimeProvider time, ILogger<FailsafeResponder> logger) : IGaugeSource
+    EndedIncarnations ends, TimeProvider time, ILogger<FailsafeResponder> logger) : IGaugeSource
 {
     private static readonly TimeSpan RestartedExecutorWaitMax = TimeSpan.FromSeconds(2);
 
@@ -30,8 +31,24 @@ internal sealed class FailsafeResponder(
         Task.FromResult<IReadOnlyList<GaugeValue>>([new GaugeValue(MetricCatalogue.Failsafe, IsExtending ? 1 : 0)]);
 
     /// <summary>Null when the heartbeat can be neither stored nor extended.</summary>
-    public async Task<HeartbeatAnswer?> RespondAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
+    public async Task<HeartbeatAnswer?> RespondAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken) =>
+        await RenewAsync(heartbeat, cancellationToken) is { } answer ? answer with { SilentNodes = ends.FindSilent() } : null;
+
+    /// <summary>The device has switched another outlet, and the successors have the node's services.</summary>
+    private static HeartbeatAnswer Fenced(NodeHeartbeat heartbeat, string reason) => new()
     {
+        Node = heartbeat.Node, Incarnation = heartbeat.Incarnation, Sequence = heartbeat.Sequence, Verdict = HeartbeatVerdict.Refused,
+        TtlMilliseconds = 0, Generation = 0, IsQuorate = true, Reason = $"it was fenced by {reason}", IsIncarnationOver = true,
+        IsFenced = true,
+    };
+
+    private async Task<HeartbeatAnswer?> RenewAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
+    {
+        if (ends.Unstored.FirstOrDefault(fence => fence.Node == heartbeat.Node && fence.Incarnation == heartbeat.Incarnation) is { } fenced)
+        {
+            return Fenced(heartbeat, fenced.Reason);
+        }
+
         if (keeper.Take(heartbeat).FindOpen(heartbeat) is not { } lease || _id is null)
         {
             return await StoreAsync(heartbeat, cancellationToken);
@@ -44,6 +61,11 @@ internal sealed class FailsafeResponder(
 
         // The renewal outlives the request, within the intake's own timeout: a slow commit still shows the others that the node is alive.
         Task<HeartbeatAnswer?> storing = StoreAsync(heartbeat, CancellationToken.None);
+        if (heartbeat.IsUrgent && Extend(heartbeat, reason: null) is { } extension)
+        {
+            return extension;
+        }
+
         try
         {
             return await storing.WaitAsync(CommitWait(heartbeat, lease.Ttl), time, cancellationToken)
@@ -90,10 +112,11 @@ internal sealed class FailsafeResponder(
         }
     }
 
-    private HeartbeatAnswer? Extend(NodeHeartbeat heartbeat, string reason)
+    /// <summary>Without a reason, the database has not failed.</summary>
+    private HeartbeatAnswer? Extend(NodeHeartbeat heartbeat, string? reason)
     {
         HeartbeatAnswer? answer = keeper.Extend(heartbeat);
-        if (answer is not null && !Interlocked.Exchange(ref _isActive, true))
+        if (answer is not null && reason is not null && !Interlocked.Exchange(ref _isActive, true))
         {
             logger.FailsafeActive(reason);
         }

@@ -8,7 +8,7 @@ internal static partial class Log
 {
     [LoggerMessage(EventId = 1180, Level = LogLevel.Warning,
         Message = "Failsafe is active on this replica: {Reason}. Running services continue while a majority of the replicas extends "
-            + "their leases; commands and takeovers need the database")]
+            + "their leases; commands, and takeovers without a successor, need the database")]
     public static partial void FailsafeActive(this ILogger logger, string reason);
 
     [LoggerMessage(EventId = 1181, Level = LogLevel.Information,

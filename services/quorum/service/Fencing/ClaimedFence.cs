@@ -40,11 +40,16 @@ internal sealed class ClaimedFence(
     /// <summary>How long a claim lasts without a step.</summary>
     public static TimeSpan PatienceFor(TimeSpan agentLimit) => agentLimit + FenceProcedure.RoundPause + StepMargin;
 
-    public async Task RunAsync(ImmutableArray<FenceMethod> methods, CancellationToken cancellation)
+    public async Task RunAsync(ImmutableArray<FenceMethod> methods, CancellationToken cancellation) =>
+        await ContinueAsync(NewRound(await WithRemovedKeysAsync(_row, methods, cancellation), _row.Round), cancellation);
+
+    /// <summary>Continues a round, which may have begun without a claim.</summary>
+    public async Task ContinueAsync(FenceRound round, CancellationToken cancellation)
     {
-        FenceRound round = NewRound(await WithRemovedKeysAsync(_row, methods, cancellation), _row.Round);
+        transactions.Deadline = round.Results.IsEmpty || _row.SwitchedOff.IsEmpty ? null : DatabaseWait;
         try
         {
+            await ledger.RecordAsync(round, cancellation);
             while (await RoundAsync(round, cancellation) is { } failure)
             {
                 if (round.Number >= FenceProcedure.RoundsMax)

@@ -14,6 +14,9 @@ internal sealed class FencePermit(QuorateOptions options, IServerSurvey survey, 
     /// <summary>Tells whether quorate-pair would continue without the other server.</summary>
     public Func<bool> OutlivesPeer { get; init; } = () => File.Exists(options.FencePermitFile);
 
+    /// <summary>Returns the nodes that a replica is fencing without a claim (rule S19).</summary>
+    public Func<NodeName[]> FindVoted { get; init; } = static () => [];
+
     private bool HasTwoServers => options.FencePermitFile.Length > 0;
 
     /// <summary>A replica that switched its own machine off could neither verify that nor switch it on.</summary>
@@ -46,7 +49,7 @@ internal sealed class FencePermit(QuorateOptions options, IServerSurvey survey, 
         NodeName[] others =
         [
             .. (await work.Fences.ReadOpenAsync()).Where(row => view.Fencing.IsUnderWay(row) || (isNew && row.State == FenceState.Wanted))
-                .Select(row => row.Node).Where(node => node != fence.Target),
+                .Select(row => row.Node).Concat(FindVoted()).Where(node => node != fence.Target),
         ];
         return FencePolicy.FindObstacle(fence with
         {

@@ -37,11 +37,41 @@ internal sealed class FencingWorker(
     /// <summary>Takes note of what is due; what this replica works on already is left alone.</summary>
     public void Offer(ImmutableArray<FencingClaim> due)
     {
-        foreach (FencingClaim claim in due.Where(claim => !permit.IsLeftToOthers(claim.Node) && !IsWorkingOn(claim.Node)))
+        foreach (FencingClaim claim in due.Where(
+            claim => !permit.IsLeftToOthers(claim.Node) && !IsWorkingOn(claim.Node) && !permit.FindVoted().Contains(claim.Node)))
         {
             _claims.Writer.TryWrite(claim);
         }
     }
+
+    /// <summary>Claims a fence that began without the database, and finishes it. Returns false if it cannot be claimed now.</summary>
+    public async Task<bool> TryContinueAsync(
+        FencingClaim claim, ClusterNode node, FenceRound round, ImmutableArray<FenceTarget> switchedOff, CancellationToken cancellation)
+    {
+        FenceRow? row = null;
+        try
+        {
+            row = await IfPermittedAsync(claim, new(store, Patience, time, logger) { Deadline = TimeSpan.Zero }, ClaimAsync, cancellation);
+            await (row is null ? Task.CompletedTask : NewFence(claim, row, node, cancellation).ContinueAsync(round, cancellation));
+        }
+        catch (Exception failure) when (FenceTransactions.IsOutage(failure))
+        {
+            logger.FencingInterrupted(claim.Node.Value, failure.Message);
+        }
+
+        return row is not null;
+
+        // The transaction that stored the fence has claimed it for this replica.
+        async Task<FenceRow?> ClaimAsync(IFenceStore fences) =>
+            (await fences.ReadOpenAsync()).FirstOrDefault(open => open.State == FenceState.Running && !IsWorkingOn(open.Node)
+                && (open.Node, open.Incarnation, open.Replica) == (claim.Node, claim.Incarnation, options.Replica))
+            ?? await ClaimForAsync(fences, claim, options.Replica, switchedOff);
+    }
+
+    /// <summary>Stores what a replica has switched off without a claim. If that replica does not continue, another does.</summary>
+    public async Task<FenceRow?> ClaimForAsync(IFenceStore fences, FencingClaim claim, string replica, ImmutableArray<FenceTarget> off) =>
+        await fences.ClaimAsync(claim, replica, Patience) is { } claimed && claimed with { SwitchedOff = off } is var owing
+        && await fences.StepAsync(owing, action: null) ? owing : null;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
@@ -84,7 +114,7 @@ internal sealed class FencingWorker(
                 logger.FencingBegins(row.Node.Value, row.Incarnation.Value, row.Claim, row.Reason);
                 using Activity? span = Traces.Begin($"fence {row.Node}", await TraceAsync(row, cancellationToken));
                 span?.SetTag("quorate.node", row.Node.Value).SetTag("quorate.incarnation", row.Incarnation.Value).SetTag("quorate.reason", row.Reason);
-                await FenceAsync(claim, row, node, methods, cancellationToken);
+                await NewFence(claim, row, node, cancellationToken).RunAsync(methods, cancellationToken);
                 await debts.ForgetAsync(row.Node);
             }
         }
@@ -122,11 +152,10 @@ internal sealed class FencingWorker(
             cancellation);
     }
 
-    private Task FenceAsync(
-        FencingClaim claim, FenceRow row, ClusterNode? node, ImmutableArray<FenceMethod> methods, CancellationToken cancellation)
+    private ClaimedFence NewFence(FencingClaim claim, FenceRow row, ClusterNode? node, CancellationToken cancellation)
     {
         FenceTransactions own = new(store, Patience, time, logger);
-        ClaimedFence fence = new(row, agents, own, new(node, own, generations, view, time, logger), time, logger)
+        return new(row, agents, own, new(node, own, generations, view, time, logger), time, logger)
         {
             IsPermittedAsync = async () =>
                 await IfPermittedAsync(claim, own, _ => Task.FromResult<FenceRow?>(row), cancellation) is not null,
@@ -134,7 +163,6 @@ internal sealed class FencingWorker(
             Debts = debts,
             DatabaseWait = options.PairFenceFile.Length > 0 ? PairTakeoverWait : ClaimedFence.StepMargin,
         };
-        return fence.RunAsync(methods, cancellation);
     }
 
     private Task<T> RunAsync<T>(Func<IQuorumTransaction, Task<T>> body, CancellationToken cancellationToken) =>

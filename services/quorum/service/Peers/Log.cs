@@ -19,6 +19,10 @@ internal static partial class Log
     public static partial void PeerRefuses(this ILogger logger, Uri address, string reason);
 
     [LoggerMessage(EventId = 1193, Level = LogLevel.Warning,
-        Message = "Cannot yet store that the other server was fenced: {Reason}. Its services wait for that")]
-    public static partial void PairFenceNotRecorded(this ILogger logger, string reason);
+        Message = "Cannot yet store that a node was fenced: {Reason}. Its services that have no successor wait for that")]
+    public static partial void FenceNotRecorded(this ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 1194, Level = LogLevel.Warning,
+        Message = "Fencing of node {Node}, incarnation {Incarnation}, begins without waiting for the database: {Reason}")]
+    public static partial void VotedFenceBegins(this ILogger logger, string node, string incarnation, string reason);
 }

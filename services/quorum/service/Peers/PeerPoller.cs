@@ -20,6 +20,9 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
     /// <summary>Keeps the connections open, so that a failover does not begin with TLS handshakes.</summary>
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(30);
 
+    /// <summary>While a vote is near or a fence runs, on which a takeover waits.</summary>
+    private static readonly TimeSpan VoteInterval = TimeSpan.FromMilliseconds(50);
+
     /// <summary>A release waits for the report of a peer, so peers are asked this much more often while the primary is silent.</summary>
     private const int Hurry = 3;
 
@@ -28,6 +31,8 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
     private TimeSpan _askedAt;
     private bool _isPrimarySilent;
 
+    private TimeSpan Pause => witness.Ballot is not null ? VoteInterval : timing.Current.TickInterval / (_isPrimarySilent ? Hurry : 1);
+
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
     public async Task RunAsync(CancellationToken stoppingToken)
@@ -35,8 +40,7 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
         if (peers.Count > 0)
         {
             _askedAt = witness.Now;
-            await new PeriodicLoop(time).RunAsync(
-                PollAsync, token => Task.Delay(timing.Current.TickInterval / (_isPrimarySilent ? Hurry : 1), time, token), stoppingToken);
+            await new PeriodicLoop(time).RunAsync(PollAsync, token => Task.Delay(Pause, time, token), stoppingToken);
             await Task.WhenAll(_work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -1,7 +1,11 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Peers;
+using Quorate.Quorum.Core.Takeovers;
 
 namespace Quorate.Quorum.Service.Peers;
 
@@ -29,11 +33,23 @@ internal sealed class SilenceWitness(
 
     public TimeSpan Now => time.GetElapsedTime(begun);
 
+    public SilenceLog Log => _log;
+
+    /// <inheritdoc cref="PeerReport.Ballot"/>
+    public Ballot? Ballot { get; set; }
+
+    /// <inheritdoc cref="PeerReport.Fences"/>
+    public ImmutableArray<CompletedFence> Fences { get; set; } = [];
+
+    /// <summary>The nodes that this replica or another is fencing without the database.</summary>
+    public NodeName[] FindFenced() => [.. _log.FindFenced(Now), .. Ballot is { IsFencing: true } own ? [own.Node] : (NodeName[])[]];
+
     public void Hear(NodeHeartbeat heartbeat) => Change(log => log.WithHeartbeat(heartbeat, Now));
 
     public Reading Annotate(Reading reading) => Change(log => log.WithReading(reading)).Annotate(reading);
 
-    public PeerReport Report() => new(options.Replica, _log.FindSilent(Now), primary());
+    public PeerReport Report() =>
+        new(options.Replica, _log.FindSilent(Now), primary()) { Machine = options.Node, Ballot = Ballot, Fences = Fences };
 
     public void Take(int peer, PeerReport report, TimeSpan askedAt) => Change(log => log.WithReport(peer, report, askedAt, Now));
 

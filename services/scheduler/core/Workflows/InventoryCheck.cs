@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Scheduler.Core.Health;
+using Quorate.Scheduler.Core.Successors;
 
 namespace Quorate.Scheduler.Core.Workflows;
 
@@ -17,8 +18,14 @@ internal static class InventoryCheck
             return draft.Done("the cluster is not quorate; inventory ignored");
         }
 
+        SuccessorWorkflow.NoteInventory(draft, report);
         NodeLossWorkflow.Settle(draft);
         ServiceRecord service = draft.Next;
+        if (service.Successor is { } successor && (successor.Incarnation, successor.Epoch) == (report.Incarnation, report.Entry?.Epoch))
+        {
+            return draft.Done($"{report.Node} has taken the service over; waiting for the end of its owner to be stored");
+        }
+
         if (draft.Situation.Membership.Of(report.Node, report.Incarnation, service.Generation) != OwnerStanding.Online)
         {
             return draft.Done($"{report.Node} ({report.Incarnation}) is not a member; inventory ignored");

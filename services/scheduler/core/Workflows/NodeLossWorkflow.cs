@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Scheduler.Core.Successors;
 
 namespace Quorate.Scheduler.Core.Workflows;
 
@@ -14,6 +15,7 @@ internal static class NodeLossWorkflow
     public static void Settle(Draft draft)
     {
         MigrationRetry.Expire(draft);
+        SuccessorWorkflow.Settle(draft);
         ServiceRecord service = draft.Next;
         if (service.Hold is { } hold && HasEnded(draft, hold.Node, hold.Incarnation))
         {
@@ -32,7 +34,7 @@ internal static class NodeLossWorkflow
             service = draft.Next;
         }
 
-        if (service is { Owner: { } owner, OwnerIncarnation: { } incarnation } && HasEnded(draft, owner, incarnation))
+        if (service is { Owner: { } owner, OwnerIncarnation: { } incarnation, Successor: null } && HasEnded(draft, owner, incarnation))
         {
             ReleaseEndedOwner(draft, owner);
         }
@@ -55,7 +57,7 @@ internal static class NodeLossWorkflow
     private static bool HasEnded(Draft draft, NodeName node, Incarnation incarnation) =>
         draft.Situation.Membership.Of(node, incarnation, draft.Next.Generation) == OwnerStanding.Ended;
 
-    private static void ReleaseEndedOwner(Draft draft, NodeName owner)
+    public static void ReleaseEndedOwner(Draft draft, NodeName owner)
     {
         string reason = $"its owner {owner} left, restarted or was fenced";
         Journey? journey = draft.Next.Journey;
@@ -77,9 +79,7 @@ internal static class NodeLossWorkflow
             RetryAt = null,
             StartFailures = draft.Next.State is ServiceState.Started or ServiceState.Migrating ? 0 : draft.Next.StartFailures,
             // An automatic workflow begins again; an operator's command continues to its response.
-            Journey = journey is null or { RequestIds.IsEmpty: true }
-                ? null
-                : journey with { Target = Unless(owner, journey.Target), Origin = Unless(owner, journey.Origin) },
+            Journey = journey is null or { RequestIds.IsEmpty: true } ? null : Without(journey, owner),
         };
         if (draft.Next.IsFrozen)
         {
@@ -91,7 +91,8 @@ internal static class NodeLossWorkflow
         draft.SeekPlacement();
     }
 
-    private static NodeName? Unless(NodeName gone, NodeName? node) => node == gone ? null : node;
+    public static Journey Without(Journey journey, NodeName gone) =>
+        journey with { Target = journey.Target == gone ? null : journey.Target, Origin = journey.Origin == gone ? null : journey.Origin };
 
     public static Decision OnOwnerEnded(Draft draft, ServiceEvent.OwnerEnded ended)
     {

@@ -39,9 +39,9 @@ internal static class OperationDeadlines
         int attempt = pending.Attempt + 1;
         // If the node may no longer be fenced, the repeated stop fails again and leads to a hold.
         draft.SetAttempt(pending with { AwaitsFencing = false }, attempt);
-        if (attempt >= AttemptAnswered && draft.Situation.Membership.Of(pending.Node, pending.Incarnation) == OwnerStanding.Lost)
+        if (attempt >= AttemptAnswered && FindLost(draft, pending) is { } lost)
         {
-            NodeLossWorkflow.AnswerBeforeFencing(draft, pending.Node);
+            NodeLossWorkflow.AnswerBeforeFencing(draft, lost);
         }
 
         if (pending.AwaitsFencing && FailedStopWorkflow.MayFence(draft, pending.Node, pending.IsFencingRequested))
@@ -94,4 +94,11 @@ internal static class OperationDeadlines
         draft.Send(reason);
         return draft.Done(reason);
     }
+
+    /// <summary>The node for whose fence the operation waits; null for none.</summary>
+    private static NodeName? FindLost(Draft draft, PendingOperation pending) =>
+        draft.Situation.Membership.Of(pending.Node, pending.Incarnation) == OwnerStanding.Lost ? pending.Node
+        : draft.Next.Successor is { } successor
+            && draft.Situation.Membership.Of(successor.Node, successor.Incarnation) == OwnerStanding.Lost ? successor.Node
+        : null;
 }

@@ -12,6 +12,12 @@ internal static class OperationResults
     public static Decision OnOperationEnded(Draft draft, OperationEnded report)
     {
         NodeLossWorkflow.Settle(draft);
+        return draft.Done(Take(draft, report));
+    }
+
+    /// <summary>Returns the reason of the decision.</summary>
+    public static string Take(Draft draft, OperationEnded report)
+    {
         ServiceRecord service = draft.Next;
         bool isOurs = service.Pending is { } pending && service.PendingEpoch == report.Epoch && pending.Action == report.Action
             && pending.Node == report.Node && pending.Incarnation == report.Incarnation;
@@ -23,7 +29,7 @@ internal static class OperationResults
                 draft.Raise(message, IdOf(draft, report.Node));
             }
 
-            return draft.Done($"no such operation is pending (epoch {report.Epoch}, {Text(report.Action)} on {report.Node}); ignored");
+            return $"no such operation is pending (epoch {report.Epoch}, {Text(report.Action)} on {report.Node}); ignored";
         }
 
         ServiceFacts.Note(draft, report.Incarnation, report.Epoch, report.Facts);
@@ -44,7 +50,7 @@ internal static class OperationResults
                 StopWorkflow.OnStopProven(draft, report);
                 break;
             case NodeAction.Stop when service.Pending is { AwaitsFencing: true } failed:
-                return draft.Done($"{failed.Node} is being fenced for this stop already; ignored");
+                return $"{failed.Node} is being fenced for this stop already; ignored";
             case NodeAction.Stop when report.Outcome == OperationOutcome.Refused:
                 FailedStopWorkflow.AskAgainLater(draft, report, $"{report.Node} refused to stop it{Because(report.Detail)}; retrying");
                 break;
@@ -87,7 +93,7 @@ internal static class OperationResults
             CheckHistory.Note(draft, report.CheckResult);
         }
 
-        return draft.Done(draft.Next.Reason);
+        return draft.Next.Reason;
     }
 
     /// <summary>

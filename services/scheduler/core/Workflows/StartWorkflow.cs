@@ -190,6 +190,7 @@ internal static class StartWorkflow
             FailsOn = FailedVerifications.Without(draft.Next, report.Node),
         };
         ProvenNodes.Note(draft, report);
+        draft.At = report.TakenOverAt;
         draft.Become(ServiceState.Started, isBack ? $"could not move; {how} on {report.Node} again" : $"{how} on {report.Node}");
         PartialServices.Note(draft, report);
         draft.EndJourney(isBack ? ResultCode.Relocated : ResultCode.Success, draft.Next.Reason);

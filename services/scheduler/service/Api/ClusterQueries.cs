@@ -10,6 +10,7 @@ using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Core.Maintenance;
+using Quorate.Scheduler.Core.Successors;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
@@ -208,6 +209,7 @@ internal sealed class ClusterQueries(
     {
         ServiceRecord record = stored.Record;
         HealthVerdict verdict = HealthRules.Of(record, stored.Parked is not null, hosts);
+        (NodeName? successor, string? noSuccessor) = SuccessorRules.Shown(record);
         return new ServiceView
         {
             Name = record.Name,
@@ -223,6 +225,9 @@ internal sealed class ClusterQueries(
             CheckResult = CheckHistory.ShownFor(record),
             IsDisplaced = record.Checks is { IsDisplaced: true },
             InterruptedRunAt = ServiceFacts.InterruptedRunAt(record),
+            Successor = successor,
+            NoSuccessorReason = noSuccessor is null ? null : SchedulerJson.Storable(noSuccessor),
+            OwnerIncarnation = record.OwnerIncarnation,
             HasFailedEverywhere = record is { StartFailures: > 0, State: not (ServiceState.Started or ServiceState.Migrating) },
             FailsOn = record.FailsOn?.Select(failure => failure.Node).ToArray(),
             RunsTwice = record.Owner is not null && StrayCopies.Describe(record) is not null,

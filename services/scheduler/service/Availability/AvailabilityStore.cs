@@ -22,7 +22,8 @@ internal static class AvailabilityStore
         from saga in sagas
         from step in saga.Steps
         where step.Decision.IsChanged
-        let mark = AvailabilityMark.Of(step.Before, step.Decision.Next, saga.Situation, FailureIn(step))
+        let situation = step.Decision.At is { } at ? saga.Situation with { Now = at } : saga.Situation
+        let mark = AvailabilityMark.Of(step.Before, step.Decision.Next, situation, FailureIn(step))
         where mark is not null
         select new object?[] { step.Before.Name.Value, mark.At.ToUnixTimeMilliseconds(), mark.Kind, CauseOf(mark) });
 

@@ -37,13 +37,14 @@ internal sealed class InventoryComparison(OperationProgress progress)
         return
         [
             .. concerned.Select(name => (name, (ServiceEvent)new ServiceEvent.InventoryReported(
-                node, incarnation, entries.GetValueOrDefault(name), inventory.Sequence))),
+                node, incarnation, entries.GetValueOrDefault(name), inventory.Sequence) { Generation = inventory.Generation })),
             .. (inventory.Unmanaged ?? []).Select(name => (name, (ServiceEvent)new ServiceEvent.CopyReported(node, incarnation))),
         ];
     }
 
     private static bool AwaitsInventory(ServiceRecord record) =>
-        record is { IsFlapping: true } or { Hold.Interrupted: not null } or { Pending.AwaitsDelivery: true };
+        record is { IsFlapping: true } or { Hold.Interrupted: not null } or { Pending.AwaitsDelivery: true }
+            or { Successor.Withdrawal: not null };
 
     private static bool IsRecorded(ServiceRecord record, NodeInventory inventory) =>
         record.OwnerIncarnation == inventory.Incarnation || IsHeld(record, inventory);

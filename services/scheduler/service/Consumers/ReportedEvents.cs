@@ -16,6 +16,7 @@ internal sealed class ReportedEvents(
     /// <summary>The sender of a report that can change a saga; null for any other message.</summary>
     public static NodeName? SenderOf(object report) =>
         (report as NodeInventory)?.Node ?? (report as CopiesSearched)?.Node ?? (report as StraysSurveyed)?.Node
+        ?? (report as StartsReported)?.Node
         ?? (report is NodeInspected { Inspection.Verifications: not null } verified ? verified.Node : null);
 
     public async Task RaiseAsync(ISchedulerTransaction work, IEnumerable<object> messages)
@@ -63,6 +64,7 @@ internal sealed class ReportedEvents(
                 await CopyReports.FindStraysAsync(work, survey),
             // A finding names its search, so it counts even if a later inventory has overtaken it.
             CopiesSearched search => CopyReports.EventsOf(search),
+            StartsReported starts => await StartReports.FindDifferencesAsync(work, starts),
             NodeInspected { Inspection: { Verifications: not null } results } response => FailedVerifications.EventsOf(
                 response.Node, results,
                 (await (results.VerifiedServices is { } some ? work.ReadScopeAsync(some) : work.ReadAllAsync())).Select(row => row.Record)),

@@ -26,6 +26,7 @@ internal sealed class EvaluationLoader(ConfigurationHolder configuration)
         EvaluationInput input = new(state.Newest, state.Evaluated, [], state.Configuration, [])
         {
             EvaluatedConfiguration = state.EvaluatedConfiguration,
+            HasOlderScheduler = state.HasOlderScheduler,
         };
         (long, string) now = (state.Newest.Generation, state.Configuration.Digest);
         bool isFull = request.IsSweep || input.IsMembershipNew || input.IsConfigurationNew || _loadedAt != now;

@@ -45,6 +45,8 @@ internal sealed class Evaluator(
     /// <summary>Messages to publish after the lock is released.</summary>
     private readonly Queue<(CatalogueMessage Number, ServiceName Service, string Error)> _messages = [];
 
+    private readonly SuccessorReview _successors = new();
+
     private ImmutableSortedSet<ServiceName> _unreadable = [];
     private ImmutableSortedSet<ServiceName> _unplanned = [];
     private long _lockRaisedAt;
@@ -171,15 +173,21 @@ internal sealed class Evaluator(
         // Without quorum nothing is placed: permission is withdrawn by the leases, the distributed state stays as it is (#69).
         if (input.Newest.IsQuorate)
         {
-            Dictionary<ServiceName, ServicePlan> plans = Plan(
-                input with { Services = [.. input.Services.Select(row => sagas.GetValueOrDefault(row.Record.Name)?.Current ?? row)] },
-                request);
+            Dictionary<ServiceName, ServicePlan> plans = Plan(Current(), request);
             foreach (StoredService service in input.Services.Where(service => plans.ContainsKey(service.Record.Name)))
             {
                 await RaiseAsync(service, SagaInput.Of(plans[service.Record.Name]));
             }
+            var choices = _successors.Find(Current(), request.IsSweep, time.GetUtcNow()).ToDictionary();
+            foreach (StoredService service in input.Services.Where(service => choices.ContainsKey(service.Record.Name)))
+            {
+                await RaiseAsync(service, new SagaInput("review of its successor", choices[service.Record.Name]));
+            }
         }
         return [.. sagas.Values.Where(saga => saga.HasWrites).OrderBy(saga => saga.Record.Name)];
+
+        EvaluationInput Current() =>
+            input with { Services = [.. input.Services.Select(row => sagas.GetValueOrDefault(row.Record.Name)?.Current ?? row)] };
 
         Task RaiseAsync(StoredService service, SagaInput cause)
         {

@@ -15,7 +15,8 @@ internal static class HealthApi
     private static readonly TimeSpan DatabaseTimeout = TimeSpan.FromSeconds(1);
 
     public static void AddServices(IServiceCollection services) =>
-        services.AddSingleton<HealthQuery>().AddSingleton<TrafficAdvice>().AddSingleton<IGaugeSource, HealthGauges>();
+        services.AddSingleton<HealthQuery>().AddSingleton<TrafficAdvice>().AddSingleton<TakeoverLookup>()
+            .AddSingleton<IGaugeSource, HealthGauges>();
 
     public static void Map(RouteGroupBuilder api) => api
         .MapMethods("/services/{name}/health", [HttpMethods.Get, HttpMethods.Head], GetAsync)
@@ -26,8 +27,8 @@ internal static class HealthApi
         .ProducesProblem(StatusCodes.Status404NotFound);
 
     private static async Task<IResult> GetAsync(
-        string name, HttpRequest http, HealthQuery query, ClusterQueries queries, TrafficAdvice traffic, string? node = null,
-        [FromQuery] string[]? accept = null)
+        string name, HttpRequest http, HealthQuery query, ClusterQueries queries, TrafficAdvice traffic, TakeoverLookup takeovers,
+        string? node = null, [FromQuery] string[]? accept = null)
     {
         http.HttpContext.Response.Headers.CacheControl = "no-store";
         (IReadOnlyList<string> accepted, string? problem) = ApiInput.WordsOf("health", accept, ApiInput.WordsOf<ServiceHealth>());
@@ -56,6 +57,7 @@ internal static class HealthApi
                 Status = StatusCodes.Status404NotFound,
             });
         }
+        service = await takeovers.ApplyAsync(service);
         bool isAvailable = (accepted.Count > 0 ? accepted.Contains(ApiInput.WordOf(health)) : traffic.IsServing(service))
             && (wanted is null || service.Owner == wanted);
         ServiceView? details = http.HttpContext.User.IsInRole(ApiRole.Observer) || http.HttpContext.User.IsInRole(ApiRole.Operator)

@@ -7,6 +7,7 @@ using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Health;
+using Quorate.Scheduler.Core.Successors;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Health;
@@ -55,10 +56,12 @@ internal static class StoredVerdicts
     public static string Of(StoredService service)
     {
         HealthVerdict verdict = HealthRules.OfRecord(service.Record, service.Parked is not null);
+        (NodeName? successor, string? noSuccessor) = SuccessorRules.Shown(service.Record);
         return Json(new RowVerdict(
             verdict.Health, SchedulerJson.Storable(verdict.Reason), HealthRules.HostsOf(service.Record).Select(SchedulerJson.Storable),
             CheckHistory.ShownFor(service.Record), service.Record.Checks is { IsDisplaced: true },
-            ServiceFacts.InterruptedRunAt(service.Record)));
+            ServiceFacts.InterruptedRunAt(service.Record), successor?.Value,
+            noSuccessor is null ? null : SchedulerJson.Storable(noSuccessor)));
     }
 
     /// <summary>The value of <c>scheduler_membership.verdicts</c>.</summary>
@@ -153,5 +156,5 @@ internal static class StoredVerdicts
 
     private sealed record RowVerdict(
         ServiceHealth Health, string Reason, IEnumerable<string> Hosts, string? CheckResult, bool IsDisplaced,
-        DateTimeOffset? InterruptedRunAt);
+        DateTimeOffset? InterruptedRunAt, string? Successor, string? NoSuccessorReason);
 }

@@ -7,16 +7,26 @@ namespace Quorate.Scheduler.Service.Sagas;
 /// <summary>Quarantines a service whose invariant broke, so that the other services continue (rule S13).</summary>
 internal static class Parking
 {
-    /// <summary>Parks the service and fails the commands that wait for it.</summary>
+    /// <summary>Parks the service, fails the commands that wait for it, and withdraws its successor's start.</summary>
     public static Decision Park(ServiceSaga saga, SagaInput input, string reason)
     {
         saga.Parked = reason;
-        return Unchanged(saga,
+        Decision parked = Unchanged(saga,
         [
             new Effect.Raise(CatalogueMessage.ServiceParked, [saga.Record.Name.Value, reason]),
             .. (saga.Record.Journey?.RequestIds ?? []).Select(requestId => Failure(saga, requestId)),
             .. Refusal(saga, input),
         ]);
+        return saga.Record.Successor is not { } successor ? parked : parked with
+        {
+            IsChanged = true,
+            Next = saga.Record with { Successor = successor with { Withdrawal = "it was quarantined", Answers = [] } },
+            Effects =
+            [
+                new Effect.Withdraw(successor.Node, successor.Incarnation, new() { Service = saga.Record.Name, Epoch = successor.Epoch }),
+                .. parked.Effects, .. successor.Answers.Select(answer => Failure(saga, answer.RequestId)),
+            ],
+        };
     }
 
     /// <summary>A parked service ignores events and refuses every command except unpark.</summary>

@@ -98,12 +98,12 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
         BehaviorContext<ServiceSaga> context = LocalEventContext.For(this, saga);
         return input.Event is ServiceEvent.OperationEnded ended ? context.Raise(OperationReported, ended.Report) : context.Raise(input switch
         {
-            { Plan: not null } => PlanMade,
+            { Plan: not null } or { Event: ServiceEvent.SuccessorChosen } => PlanMade,
             { Event: ServiceEvent.CommandReceived } => CommandPassedOn,
             { Event: ServiceEvent.OwnerEnded } => OwnerEnded,
             { Event: ServiceEvent.DeadlineDue } => DeadlineDue,
             { Event: ServiceEvent.InventoryReported or ServiceEvent.CopySearched or ServiceEvent.CopyReported } => InventoryReported,
-            { Event: ServiceEvent.StraySurveyed or ServiceEvent.Verified } => InventoryReported,
+            { Event: ServiceEvent.StraySurveyed or ServiceEvent.Verified or ServiceEvent.StartReported } => InventoryReported,
             _ => throw new ArgumentOutOfRangeException(nameof(input), input.Cause, "this event arrives on the bus"),
         });
     }

@@ -217,7 +217,8 @@ internal sealed class ServiceTransitions(
     private static bool OrdersNothingNew(ServiceSaga saga) =>
         saga.Steps.TrueForAll(step => step.Input.Event is not (null or ServiceEvent.CommandReceived))
         && saga.Effects.All(effect =>
-            effect is Effect.NeedsPlacement or Effect.NeedsSweep or Effect.Raise or Effect.Operate { Command.Attempt: > 1 });
+            effect is Effect.NeedsPlacement or Effect.NeedsSweep or Effect.Raise or Effect.Operate { Command.Attempt: > 1 }
+                or Effect.Prepare);
 
     private void RequestPlacement(IReadOnlyList<ServiceSaga> sagas)
     {
@@ -248,7 +249,11 @@ internal sealed class ServiceTransitions(
     {
         foreach ((SagaInput input, ServiceRecord before, Decision decision) in saga.Steps)
         {
-            if (decision.IsChanged)
+            if (input.Event is ServiceEvent.SuccessorChosen or ServiceEvent.StartReported && before.State == decision.Next.State)
+            {
+                logger.SuccessorReviewed(before.Name, input.Cause, decision.Reason);
+            }
+            else if (decision.IsChanged)
             {
                 logger.DecisionApplied(before.Name, decision.Next.Epoch, input.Cause, decision.Reason);
             }

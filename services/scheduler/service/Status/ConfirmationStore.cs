@@ -14,6 +14,12 @@ namespace Quorate.Scheduler.Service.Status;
 /// </remarks>
 internal sealed class ConfirmationStore(IDatabase database, QuorateOptions options, TimeProvider time)
 {
+    /// <summary>Counts the schedulers of 0.5.0 that have run within a minute of the newest confirmation.</summary>
+    public const string OlderSchedulers = """
+        SELECT COUNT(*) FROM scheduler_confirmation WHERE COALESCE(knows_successors_at, 0) <> confirmed_at
+            AND expires_at + 60000 > (SELECT MAX(confirmed_at) FROM scheduler_confirmation)
+        """;
+
     private string Clock => database.Dialect.IsPostgreSql ? "CAST(EXTRACT(EPOCH FROM clock_timestamp()) * 1000 AS BIGINT)" : "@now";
 
     private string IsValid => $"{Clock} BETWEEN confirmed_at AND expires_at";
@@ -23,11 +29,12 @@ internal sealed class ConfirmationStore(IDatabase database, QuorateOptions optio
         await connection.ExecuteAsync(new CommandDefinition(
             $"""
             {database.Dialect.WithoutFlush}
-            INSERT INTO scheduler_confirmation (scheduler, confirmed_at, expires_at, knows_clones_at)
-            SELECT @Replica, clock.at - @age, clock.at + @remaining, clock.at - @age
+            INSERT INTO scheduler_confirmation (scheduler, confirmed_at, expires_at, knows_clones_at, knows_successors_at)
+            SELECT @Replica, clock.at - @age, clock.at + @remaining, clock.at - @age, clock.at - @age
             FROM scheduler_membership, (SELECT {Clock} AS at) AS clock WHERE id = 1 AND generation = @Generation
             ON CONFLICT (scheduler) DO UPDATE
-            SET confirmed_at = excluded.confirmed_at, expires_at = excluded.expires_at, knows_clones_at = excluded.knows_clones_at
+            SET confirmed_at = excluded.confirmed_at, expires_at = excluded.expires_at, knows_clones_at = excluded.knows_clones_at,
+                knows_successors_at = excluded.knows_successors_at
             """,
             new
             {

@@ -96,7 +96,11 @@ internal sealed class DecisionWriter(
 
     private async Task<List<OutgoingMessage>> OperationsAsync(UnitOfWork uow, ServiceSaga[] sagas, CancellationToken ct)
     {
-        List<OutgoingMessage> messages = [];
+        List<OutgoingMessage> messages =
+        [
+            .. SuccessorBatches.Of(sagas).Select(batch => new OutgoingMessage(
+                batch.Message, QueueNames.ToExecutor(batch.Node, batch.Incarnation), $"successor {batch.Node}", Traces.Here)),
+        ];
         foreach (ServiceSaga saga in sagas)
         {
             foreach (OperateService command in saga.Effects.OfType<Effect.Operate>().Select(effect => effect.Command))
@@ -120,7 +124,7 @@ internal sealed class DecisionWriter(
         Effect.Answer answer => AnswerAsync(uow, record.Name, answer, ct),
         Effect.Raise raise => RaiseAsync(uow, record, raise),
         Effect.Operate or Effect.Search or Effect.StopStray or Effect.AnnounceFreeze => Task.CompletedTask,
-        Effect.NeedsPlacement or Effect.NeedsSweep => Task.CompletedTask,
+        Effect.Prepare or Effect.Withdraw or Effect.NeedsPlacement or Effect.NeedsSweep => Task.CompletedTask,
         _ => throw new InvariantViolation($"unhandled effect: {effect.GetType().Name}"),
     };
 

@@ -31,7 +31,8 @@ internal sealed record HistoryEntry(ServiceTransitioned Transition, string Cause
                 from = passed.State;
             }
             bool isEvent = from != next.State || before.Owner != next.Owner;
-            if (isEvent || before.NextEpoch != next.NextEpoch || before.Pending?.AwaitsFencing != next.Pending?.AwaitsFencing)
+            bool hasOrdered = before.NextEpoch != next.NextEpoch && input.Event is not ServiceEvent.SuccessorChosen;
+            if (isEvent || hasOrdered || before.Pending?.AwaitsFencing != next.Pending?.AwaitsFencing)
             {
                 Passage last = new(next.State, next.Owner, decision.Reason);
                 yield return new HistoryEntry(To(last), input.Cause, isEvent, saga.Trace, requestId);
@@ -45,7 +46,7 @@ internal sealed record HistoryEntry(ServiceTransitioned Transition, string Cause
                 Owner = to.Owner,
                 Epoch = next.Epoch,
                 Reason = to.Reason,
-                At = saga.Situation.Now,
+                At = decision.At ?? saga.Situation.Now,
             };
         }
     }

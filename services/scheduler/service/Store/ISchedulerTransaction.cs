@@ -73,6 +73,9 @@ internal interface ISchedulerTransaction
     /// <summary>The services that a node owns or holds.</summary>
     Task<IReadOnlyList<StoredService>> ReadOnNodeAsync(NodeName node);
 
+    /// <summary>The services whose successor is this node.</summary>
+    Task<IReadOnlyList<StoredService>> ReadWithSuccessorAsync(NodeName node);
+
     /// <summary>The number of services that have a pending operation and are not parked.</summary>
     Task<int> CountDeadlinesAsync();
 

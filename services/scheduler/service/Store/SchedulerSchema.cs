@@ -196,5 +196,10 @@ internal static class SchedulerSchema
         "CREATE INDEX scheduler_availability_of_service ON scheduler_availability (service, id)",
         "CREATE TABLE scheduler_gap (started_at BIGINT PRIMARY KEY, ended_at BIGINT NOT NULL)",
         "ALTER TABLE scheduler_configuration ADD COLUMN summary TEXT",
+        "ALTER TABLE scheduler_service ADD COLUMN successor TEXT",
+        // A scheduler of 0.5.0 would drop the successor from the document. It does not set this column, so that its write fails.
+        "ALTER TABLE scheduler_service ADD COLUMN successor_version BIGINT CHECK (successor IS NULL OR successor_version = version)",
+        // A copy of confirmed_at, from which it differs in the row of a scheduler of 0.5.0.
+        "ALTER TABLE scheduler_confirmation ADD COLUMN knows_successors_at BIGINT",
     ];
 }

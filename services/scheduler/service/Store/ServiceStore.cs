@@ -18,7 +18,8 @@ internal static class ServiceStore
     private const string Columns = "id, name, version, document, parked, trace";
 
     private const string Written = "id, name, state, owner, owner_incarnation, last_owner, epoch#, flags, restarts#, since#, reason, "
-        + "deadline#, retry_at#, awaits_transition#, held_on, document, version#, parked, trace, verdict, verdict_version#";
+        + "deadline#, retry_at#, awaits_transition#, held_on, document, version#, parked, trace, verdict, verdict_version#, "
+        + "successor";
 
     /// <summary>The id a service's saga has in every process.</summary>
     public static Guid IdOf(ServiceName name) => DeterministicGuid.From(name.Value);
@@ -80,7 +81,7 @@ internal static class ServiceStore
             last_owner = r.last_owner, epoch = r.epoch, flags = r.flags, restarts = r.restarts, since = r.since, reason = r.reason,
             deadline = r.deadline, retry_at = r.retry_at, awaits_transition = r.awaits_transition, held_on = r.held_on,
             document = r.document, version = s.version + 1, parked = r.parked, trace = r.trace,
-            verdict = r.verdict, verdict_version = s.version + 1
+            verdict = r.verdict, verdict_version = s.version + 1, successor = r.successor, successor_version = s.version + 1
         FROM {rows} WHERE s.id = r.id AND s.version = r.version
         """,
         Written,
@@ -99,7 +100,7 @@ internal static class ServiceStore
             record.Pending?.Deadline.ToUnixTimeMilliseconds(), record.RetryAt?.ToUnixTimeMilliseconds(), record.AwaitsTransition ? 1L : 0L,
             record.Hold?.Node.Value, JsonSerializer.Serialize(record, SchedulerJson.Options), service.Version,
             service.Parked is { } parked ? SchedulerJson.Storable(parked) : null, service.Trace,
-            StoredVerdicts.Of(service), service.Version,
+            StoredVerdicts.Of(service), service.Version, record.Successor?.Node.Value,
         ];
     }
 

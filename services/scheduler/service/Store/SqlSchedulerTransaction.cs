@@ -12,6 +12,7 @@ using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Sagas;
+using Quorate.Scheduler.Service.Status;
 
 namespace Quorate.Scheduler.Service.Store;
 
@@ -48,9 +49,10 @@ internal sealed class SqlSchedulerTransaction(
 
     public async Task<EvaluationState?> ReadEvaluationStateAsync()
     {
-        (string? newest, string? evaluated, string? digest) = await SingleAsync<(string?, string?, string?)>(
+        (string? newest, string? evaluated, string? digest, long older) = await SingleAsync<(string?, string?, string?, long)>(
             $"""
-            SELECT ({NewestMembership}), (SELECT document FROM scheduler_membership WHERE id = 2), evaluated
+            SELECT ({NewestMembership}), (SELECT document FROM scheduler_membership WHERE id = 2), evaluated,
+                ({ConfirmationStore.OlderSchedulers})
             FROM scheduler_configuration_turn WHERE id = 1
             """);
         MembershipChanged? before = memberships.Parse(evaluated)?.Message;
@@ -59,7 +61,7 @@ internal sealed class SqlSchedulerTransaction(
             return null;
         }
         await loader.RefreshAsync(work, ct);
-        return new EvaluationState(current.Message, before, holder.Current, digest);
+        return new EvaluationState(current.Message, before, holder.Current, digest) { HasOlderScheduler = older > 0 };
     }
 
     public async Task<string?> ReadConfigurationDigestAsync(bool locks)
@@ -104,6 +106,9 @@ internal sealed class SqlSchedulerTransaction(
 
     public Task<IReadOnlyList<StoredService>> ReadOnNodeAsync(NodeName node) =>
         services.ReadAsync(work, ServiceStore.IsOnNode, new { node = node.Value }, _unreadable.Add, ct);
+
+    public Task<IReadOnlyList<StoredService>> ReadWithSuccessorAsync(NodeName node) =>
+        services.ReadAsync(work, "successor = @node", new { node = node.Value }, _unreadable.Add, ct);
 
     public async Task<int> CountDeadlinesAsync() =>
         (int)await SingleAsync<long>("SELECT COUNT(*) FROM scheduler_service WHERE deadline IS NOT NULL AND parked IS NULL");

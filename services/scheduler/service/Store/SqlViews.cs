@@ -56,6 +56,11 @@ internal static class SqlViews
     private const string Checks = ", scheduler_service.verdict::jsonb ->> 'checkResult' AS check_result"
         + ", COALESCE((scheduler_service.verdict::jsonb ->> 'isDisplaced')::boolean, FALSE) AS is_displaced";
 
+    private const string InterruptedRun = ", (scheduler_service.verdict::jsonb ->> 'interruptedRunAt')::timestamptz AS interrupted_run_at";
+
+    private const string Successor = ", scheduler_service.verdict::jsonb ->> 'successor' AS successor"
+        + ", scheduler_service.verdict::jsonb ->> 'noSuccessorReason' AS no_successor_reason";
+
     private const string NodeDetails = ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
         + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems" + Freshness
         + ", COALESCE((member ->> 'isFlapping')::boolean, FALSE) AS is_flapping, member ->> 'boot' AS boot"
@@ -173,8 +178,7 @@ internal static class SqlViews
         SELECT 'unconfirmed', 'critical', NULL, NULL, NULL, 'No quorum replica confirms this state.', 'Run: quorate status'
         WHERE {CurrentFreshness} <> 'fresh'
         """,
-        ServicesWithClones(
-            more: Checks + ", (scheduler_service.verdict::jsonb ->> 'interruptedRunAt')::timestamptz AS interrupted_run_at"),
+        ServicesWithClones(more: Checks + InterruptedRun),
         Nodes(more: NodeDetails + DrainState),
         // The command and its output can hold secrets.
         """
@@ -208,6 +212,7 @@ internal static class SqlViews
             SELECT NULL, 'unknown', started_at, ended_at, '{Core.Availability.AvailabilityReport.GapCause}' FROM scheduler_gap) AS periods
         WHERE kind NOT IN ('works', 'new')
         """,
+        ServicesWithClones(more: Checks + InterruptedRun + Successor),
     ];
 
     private static string ServicesWithClones(string more) =>

@@ -26,7 +26,9 @@ internal sealed class ForecastRun
         ForecastConfigurations? configurations = inquiry.Configurations.IsEmpty ? null : new(inquiry.Configurations);
         foreach (ServiceRecord record in inquiry.Situation.Services)
         {
-            _records[record.Name] = record;
+            // A start that was never sent is withdrawn at once, as if the successor had confirmed it.
+            _records[record.Name] = record.Successor is not { } next ? record
+                : record with { Successor = inquiry.ChangeOf(record) is null ? next with { Session = null } : null };
             _traces[record.Name] = new ServiceTrace(record, configurations is null ? null : new ForecastTree(record, configurations));
         }
     }
@@ -146,7 +148,12 @@ internal sealed class ForecastRun
         {
             foreach ((NodeName node, Incarnation incarnation) in EndedLives.Of(record, Membership))
             {
-                hasMoved |= Decide(record.Name, new ServiceEvent.OwnerEnded(node, incarnation)) is { IsChanged: true };
+                Decision? decision = Decide(record.Name, new ServiceEvent.OwnerEnded(node, incarnation));
+                hasMoved |= decision is { IsChanged: true };
+                if (record.Successor is not null && decision is { IsChanged: true, Next.State: ServiceState.Starting })
+                {
+                    _traces[record.Name].AddReason(decision.Reason);
+                }
             }
         }
 

@@ -61,6 +61,11 @@ internal sealed class RenamePlanner(PlacementState state)
             return With(record, PlacementAction.LeaveAlone, null, $"{renamed}, whose previous change is still in progress");
         }
 
+        if (old.Successor is { } successor)
+        {
+            return With(record, PlacementAction.LeaveAlone, null, $"{renamed}, which {successor.Node} could still start");
+        }
+
         Hold? place = old is { Owner: { } owner, OwnerIncarnation: { } incarnation } ? new(owner, incarnation) : old.Hold;
         string? obstacle = place is null ? null : Obstacle(old, place, definition);
         if (place is null || obstacle is not null)

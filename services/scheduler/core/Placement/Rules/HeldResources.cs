@@ -124,7 +124,8 @@ internal sealed class HeldResources(PlacementState state)
         foreach (SharedHolding shared in Situation.Configuration.Holdings.SharedBy(record.Name))
         {
             if (shared.IsExclusive && isWanted(shared.Own) && state.Find(shared.Service) is { } rival
-                && NodeWith(rival, shared.Other) is { } there && !(MayShareNode(record, shared) && (node ?? there) == there))
+                && NodeWith(rival, shared.Other) is { } there
+                && !(MayShareNode(record, shared) && (node ?? there) == there && rival.Successor?.Session is null))
             {
                 return $"{rival.Name} holds the {shared.Other.Description} on {there}{state.ParkedNote(rival.Name)}";
             }

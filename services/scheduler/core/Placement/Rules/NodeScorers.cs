@@ -44,6 +44,9 @@ internal static class NodeScorers
         return false;
     }
 
+    public static bool DifferOnlyInLoad(ServiceContext context, int index, int other) =>
+        index == other || All.SkipLast(1).All(scorer => scorer(context, index) == scorer(context, other));
+
     /// <summary>All penalties of a node, for services that are placed together.</summary>
     public static Penalties Of(ServiceContext context, int index)
     {

@@ -1,6 +1,4 @@
-using Quorate.Hosting.Timing;
-
-namespace Quorate.Executor.Service.Leases;
+namespace Quorate.Hosting.Timing;
 
 /// <summary>Wakes any number of waiters. Read <see cref="Next"/> before the state it concerns, so that no change is missed.</summary>
 internal sealed class ChangeSignal

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures an installed cluster while it is idle, without its network, and during a backup. See docs/performance.md."""
+"""Measures an installed cluster while it is idle, without its network or its engines, and during a backup. See docs/performance.md."""
 
 import argparse
 import statistics
@@ -15,10 +15,11 @@ from harness.saturation import start_backup, stop_load
 from harness.usage import Meter, memory_totals, print_programs
 from harness.workload import MOVED, workload
 
-PARTS = "idle", "network", "backup"
+PARTS = "idle", "network", "hang", "backup"
 OUTAGE_SECONDS = 5, 45
 IDLE_SECONDS = 40
 BACKUP_LEAD_SECONDS = 15
+HANG_LEAD_SECONDS = 5
 COMMAND_SAMPLES = 7
 FENCE_DELAY_SECONDS = 5
 FLUSH_PROBE = """
@@ -50,6 +51,20 @@ def measure_outage(cluster: Installed, seconds: int) -> Figures:
     wait_for("a healthy cluster", cluster.is_healthy, seconds=300, interval=1)
     title = f"network down for {seconds} s"
     return {f"{title}, stops": cluster.work.stops() - stops, f"{title}, until healthy (s)": time.monotonic() - began}
+
+
+def measure_hang(cluster: Installed) -> Figures:
+    """Stops PostgreSQL, Patroni, etcd and RabbitMQ on every server with SIGSTOP, and then loses the primary's machine."""
+    def hang() -> None:
+        cluster.signal_engines("STOP")
+        time.sleep(HANG_LEAD_SECONDS)
+
+    cluster.prepare_loss("primary")
+    figures = {"hung engines, takeover (s)": max(cluster.time_takeover(hang))}
+    print_figures("This run", figures)
+    cluster.signal_engines("CONT", without=cluster.victim)
+    cluster.restore_victim(fails_back=False)
+    return figures
 
 
 def measure_backup(cluster: Installed | Pacemaker) -> Figures:
@@ -91,7 +106,7 @@ def main() -> None:
     parser.add_argument("--layout", choices=["installed", "pair"], default="installed", help="three servers, or two")
     parser.add_argument("--warm-up", type=positive, default=90, help="seconds before the idle measurement")
     parser.add_argument("--only", choices=PARTS, nargs="+", default=PARTS, help="what to measure")
-    parser.add_argument("--runs", type=positive, default=3, help="runs of the backup")
+    parser.add_argument("--runs", type=positive, default=3, help="runs of the hang and of the backup")
     parser.add_argument("--skip-pacemaker", action="store_true", help="do not repeat the backup under Pacemaker")
     add_release(parser)
     options = begin(parser, accepts_package=True)
@@ -105,6 +120,8 @@ def main() -> None:
             figures |= measure_outage(cluster, seconds)
         if figures:
             print_figures("Quorate", figures)
+        if "hang" in options.only:
+            print_medians({"Quorate": [measure_hang(cluster) for _ in range(options.runs)]})
         if "backup" not in options.only:
             return
         results = {"Quorate": [measure_backup(cluster) for _ in range(options.runs)]}

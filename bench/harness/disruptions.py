@@ -9,7 +9,7 @@ from api import ETCD_PORT, PATRONI_PORT, Unavailable
 from .console import Figures
 from .installed import Installed
 
-FAILSAFE_ACTIVE, FENCED_BY_DEVICE = "[1180]", "FencingWorker[1120]"
+FAILSAFE_ACTIVE, FENCED_BY_DEVICE = "[1180]", ("FencingWorker[1120]", "FenceRecorder[1120]")
 HARMFUL = "stopped services", "restarted services", "expired leases", "lost nodes", "fenced nodes"
 
 
@@ -38,7 +38,7 @@ class Disruptions:
             "restarted services": len(work.starts()) - self._starts,
             "expired leases": log.count(journal.LEASE_EXPIRED),
             "lost nodes": len(journal.ended_nodes(log, "lost")),
-            "fenced nodes": len(journal.ended_nodes(log, "fenced")) + log.count(FENCED_BY_DEVICE),
+            "fenced nodes": len(journal.ended_nodes(log, "fenced")) + sum(map(log.count, FENCED_BY_DEVICE)),
             "database failovers": timeline - self._first_timeline,
             "etcd elections": term - self._first_term,
             "failsafe entries": log.count(FAILSAFE_ACTIVE),

@@ -5,7 +5,7 @@ import os
 import signal
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -15,6 +15,7 @@ import leaders
 import network
 import testbed
 from api import Api
+from engines import ENGINES
 from layout import NAMES, PAIR, SHARED, SHARED_MOUNT, THREE, WITNESS, Layout
 from machine import Machine
 from redundancy import Redundancy
@@ -74,8 +75,20 @@ class Installed:
         roles = self._redundancy.roles()
         leaders.gather(self.api, self._bed, roles["primary"])
         wait_for("all services to be reported as started", self._are_all_started, interval=0.5)
+        self.await_successors()
         if self._redundancy.roles()[role].name != self.victim:
             raise SystemExit("bench: the database roles changed without a fault, so the run does not count")
+
+    def await_successors(self) -> None:
+        """A service gets its successor a few seconds after its start. Release 0.5.0 has none, and gives no reason."""
+        def are_prepared() -> bool:
+            return not any(service.get("noSuccessorReason") for service in self.api.get("/api/cluster")["services"])
+
+        wait_for("the successors", are_prepared, seconds=REPAIR_SECONDS_MAX, interval=0.5)
+
+    def signal_engines(self, name: str, without: str | None = None) -> None:
+        servers = [server for server in self._bed.layout.servers if server != without]
+        self._bed.on_each(lambda machine: [engine.signal(machine, name) for engine in ENGINES.values()], servers)
 
     def lose_victim(self) -> None:
         """Its packets vanish and its processes stop. Its link stays up, so that the others get no reset and no ICMP error."""
@@ -102,9 +115,11 @@ class Installed:
         self.relocate(next(node for node in self.work.nodes if node != self.work.owners()[MOVED]))
         return time.monotonic() - began
 
-    def time_takeover(self) -> list[float]:
+    def time_takeover(self, before: Callable[[], object] = lambda: None) -> list[float]:
         """Loses the primary's machine. Returns the seconds until each of its services starts, without the fence delay."""
+        self.await_successors()
         self.victim, began = self._redundancy.roles()["primary"].name, time.time()
+        before()
         lost = [service for service, node in self.work.owners().items() if node == self.victim]
         starts = self.work.time_starts(lost, self.lose_victim)
         if any(at > began and service not in lost for at, _, service in self.work.starts()):

@@ -74,7 +74,7 @@ INCIDENT_MODULES = {
     "planned": (DAEMONS + SETUP[:2], 60), "overlaps": (DAEMONS, 120), "process_storm": (DAEMONS, 150), "honesty": (PRODUCT, 120),
     "replacements": (SETUP, 180), "rollbacks": (ENGINES + SETUP[:2], 150), "starvation": (DAEMONS + SETUP[:2], 150),
     "interrupted_copies": (ENGINES, 90), "server_stories": (SETUP, 90), "partial_faults": (DAEMONS, 90), "crowd": (DAEMONS, 360),
-    "rolls": (DAEMONS + SETUP[:2], 150),
+    "rolls": (DAEMONS + SETUP[:2], 150), "successors": (DAEMONS, 90),
 }
 
 
@@ -138,6 +138,13 @@ def upgrade(needs: Needs, title: str, with_debian: bool = False) -> Story:
     return Story(needs, title, play, sources_of(upgrades.upgrade), (*PRODUCT, "deploy"), 3600 if with_debian else 400, destroys=True)
 
 
+def interrupted_upgrade(needs: Needs) -> Story:
+    def play(stage: Stage) -> None:
+        stage.storm.play("losses", partial(upgrades.upgrade_with_losses, package=stage.package), True)
+
+    return Story(needs, "losses", play, sources_of(upgrades.upgrade_with_losses), (*PRODUCT, "deploy"), 500, destroys=True)
+
+
 def _incidents() -> Iterator[Story]:
     for needs in CLUSTERS.values():
         incidents = [incident(needs, title) for title in titles_on(needs.layout) if title not in NEED_BROKER_CLUSTER]
@@ -165,6 +172,7 @@ def _upgrades() -> Iterator[Story]:
 
     yield from (upgrade(needs, layout) for layout, needs in released.items())
     yield Story(released["witness"], "backup", restore, sources_of(upkeep.restore), SETUP, 240, destroys=True)
+    yield interrupted_upgrade(released["three"])
     yield upgrade(released["three"], "debian-13", with_debian=True)
 
 

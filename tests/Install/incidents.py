@@ -25,6 +25,7 @@ import shutdowns
 import split_pair
 import standby_brokers
 import starvation
+import successors
 import survivors
 import switch
 import two_servers
@@ -164,6 +165,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "last-boots-late": shutdowns.last_boots_late,
         **partial_faults.OF_THREE_SERVERS,
         "roll-other-loss": rolls.other_loss,
+        "hung-engines": successors.hung_engines,
         "failback-100": partial(crowd.fail_back, count=100),
         "failback-1000": partial(crowd.fail_back, count=1000),
     },
@@ -199,7 +201,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
 }
 NEED_FENCE_DEVICES = (
     "lost-fence-device", "fence-needed-server", "failed-stops", "fence-during-outage", "loss-during-fencing", "network-135s",
-    "pause-machine", "hang-node", "starved-machine", "replace", "replace-address", "pause-quorum-fenced",
+    "pause-machine", "hang-node", "starved-machine", "replace", "replace-address", "pause-quorum-fenced", "hung-engines",
     *switch.INCIDENTS, *false_fences.INCIDENTS,
 )
 _NOT_IN_STORMS = ("witness-size", "both-forced", "slow-device", "roll")

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import faults
 import isolation
+import successors
 from api import Unavailable
 from engines import PSQL
 from installation import install_package, operate, share
@@ -44,6 +45,25 @@ def upgrade(scene: Scene, package: Path, with_debian: bool) -> None:
         _upgrade_debian(scene)
     _check_history(judge, history)
     faults.power_loss(Scene(scene.testbed, judge, scene.random, judge.redundancy.roles(), None), "primary")
+
+
+def upgrade_with_losses(scene: Scene, package: Path) -> None:
+    """After each step, a machine loses power: first one of the old release, and then upgraded ones."""
+    judge, machines, path = scene.judge, list(scene.testbed.machines.values()), share(package)
+    for machine, victim in zip(machines, (machines[-1], *machines[:-1]), strict=True):
+        judge.touch(machine.name)
+        install_package(machine, path)
+        say(operate(machine, "quorate node refresh --restart"))
+        judge.expect_redundancy()
+        judge.spread_services()
+        if machine is machines[-1]:
+            successors.await_successors(scene)
+        say(f"  {victim.name} loses power")
+        judge.touch(victim.name)
+        victim.lose_power()
+        judge.expect_service([victim.name])
+        victim.restore_power()
+        judge.expect_redundancy()
 
 
 def _upgrade_debian(scene: Scene) -> None:

@@ -37,7 +37,7 @@ def hung_engines(scene: Scene) -> None:
     lost_at = witness.now()
     victim.lose_power()
     judge.expect(
-        "takeover", lambda: next((f"{name} is not on {node}" for name, node in moving.items() if judge.witness.node_of(name) != node), None),
+        "takeover", lambda: ", ".join(name for name, node in moving.items() if judge.witness.node_of(name) != node) or None,
         judge.bounds.takeover_seconds, poll=0.1)
     started_at = time.time()
     judge.check_first_start(lost_at, 0)

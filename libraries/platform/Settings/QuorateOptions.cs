@@ -99,6 +99,9 @@ public sealed class QuorateOptions
     /// <summary>Quorum: whether leases are extended while the database is unavailable. Needs <see cref="StateDirectory"/>.</summary>
     public bool Failsafe { get; set; } = true;
 
+    /// <summary>Scheduler: whether services get successors.</summary>
+    public bool Successors { get; set; } = true;
+
     /// <summary>Quorum and executor: where fence agents may come from, separated by colons.</summary>
     public string FenceAgentDirectories { get; set; } = "/usr/sbin";
 

@@ -179,7 +179,8 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
         }
     }
 
-    private static bool MayDo(string role, string method, string path) => path is "/heartbeats" or "/silence" or "/connections"
+    private static bool MayDo(string role, string method, string path) =>
+        path is "/heartbeats" or "/silence" or "/ended" or "/connections"
         ? role == ApiRole.Node
         : role == ApiRole.Operator || (role == ApiRole.Observer && (method == "GET" || path == AskedByObservers) && !LookedAtByOperators.Contains(path));
 

@@ -47,6 +47,7 @@ public sealed class When_a_prepared_start_is_journaled : IDisposable
 
         journal.Remember(stopped);
         journal.Write(stopped);
+        state.Writer.Drain();
 
         Assert.Empty(Directory.GetFiles(Runtime));
         Assert.False(StateDirectory.MayHaveLeft(State, Runtime));

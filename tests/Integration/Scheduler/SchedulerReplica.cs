@@ -49,6 +49,8 @@ internal sealed class SchedulerReplica : IAsyncDisposable
             ["Quorate:BusPrefix"] = engines.BusPrefix,
             ["Quorate:Urls"] = "http://127.0.0.1:0",
             ["Quorate:TtlMilliseconds"] = "1000",
+            // The executor doubles prepare no starts, and a sweep could reserve an epoch at any time.
+            ["Quorate:Successors"] = "false",
         });
         builder.Configuration.AddInMemoryCollection(settings);
         builder.Services.AddSingleton(time);

@@ -1,6 +1,8 @@
 using System.Data.Common;
+using Microsoft.Extensions.DependencyInjection;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Settings;
 using Quorate.Machine.Service.Backups;
 using Quorate.Tests.Integration.Engines;
 
@@ -17,6 +19,7 @@ public sealed class When_a_successor_is_stored(RealEngines servers) : IClassFixt
     {
         await using SchedulerCluster cluster =
             await SchedulerCluster.StartAsync(servers, SchedulerCluster.Rm("""<service name="web" domain="order"/>"""));
+        cluster.First.Services.GetRequiredService<QuorateOptions>().Successors = true;
         (_, ExecutorDouble n2, _) = await cluster.FormAsync();
         long epoch = (await cluster.UntilAsync("web", ServiceState.Started, "n1")).Epoch;
         await cluster.PassUntilAsync(

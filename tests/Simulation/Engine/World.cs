@@ -49,7 +49,7 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     /// <summary>True where services have several resources, and the configuration is stored in the database and edited.</summary>
     public bool HasEdits { get; init; } = Schedule.HasEdits(seed);
 
-    /// <summary>True where the schedulers appoint successors. Otherwise they behave as beside a scheduler of 0.5.0.</summary>
+    /// <summary>True where the schedulers appoint successors.</summary>
     public bool HasSuccessors { get; init; } = seed >= Schedule.FirstSuccessorSeed;
 
     public bool IsTold => transcript is not null;

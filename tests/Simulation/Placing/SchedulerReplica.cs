@@ -55,7 +55,7 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         _reports = new ReportedEvents(new InventoryComparison(progress), _transitions, _looks, time, Log<ReportedEvents>());
         _attributes = new AttributeHub(_store, configuration, this, _signals, time, Log<AttributeHub>());
         PlanApplier applier = new(_store, _transitions, this, _looks, _signals);
-        EvaluationLoader loader = new(configuration);
+        EvaluationLoader loader = new(configuration, new QuorateOptions { Successors = _world.HasSuccessors });
         _loops =
         [
             new Evaluator(_store, loader, _transitions, applier, this, _signals, _looks, _speed, Timing, time, Log<Evaluator>()).RunAsync,

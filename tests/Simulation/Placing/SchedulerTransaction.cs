@@ -78,10 +78,7 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
         store.PlannedGeneration = newest?.Generation;
         store.Configuration.Replace(cluster.Configuration);
         return newest is null ? null : new EvaluationState(
-            newest, work.Seen<MembershipChanged>(EvaluatedMembership), cluster.Configuration, work.Seen<string>(EvaluatedConfiguration))
-        {
-            HasOlderScheduler = !_world.HasSuccessors,
-        };
+            newest, work.Seen<MembershipChanged>(EvaluatedMembership), cluster.Configuration, work.Seen<string>(EvaluatedConfiguration));
     }
 
     /// <summary>Without edits no version is stored, and only a plan is checked against the newest.</summary>

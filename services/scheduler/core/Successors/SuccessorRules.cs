@@ -22,7 +22,7 @@ internal sealed class SuccessorRules(PlacementSituation situation)
         { Successor: { Withdrawal: { } reason } } => (null, reason),
         { Successor: { IsPrepared: true } successor } => (successor.Node, null),
         { Successor: { } successor } => (null, $"{successor.Node} has not prepared the start yet"),
-        _ => (null, ObjectionOf(record) ?? record.NoSuccessorReason ?? "it needs an owner with a fence device, and a sweep to appoint it"),
+        _ => (null, ObjectionOf(record) ?? record.NoSuccessorReason ?? "none is appointed; that needs an owner with a fence device"),
     };
 
     /// <summary>As far as the record shows.</summary>

@@ -34,8 +34,8 @@ internal sealed record EvaluationInput(
     /// <summary>The digest of the configuration that the last evaluation decided by; null before the first.</summary>
     public required string? EvaluatedConfiguration { get; init; }
 
-    /// <inheritdoc cref="EvaluationState.HasOlderScheduler"/>
-    public bool HasOlderScheduler { get; init; }
+    /// <summary>Why no service may have a successor; null if they may.</summary>
+    public string? SuccessorObjection { get; init; }
 
     /// <summary>Null when <see cref="Services"/> holds every service; otherwise the count of those that were not loaded.</summary>
     public ImmutableArray<NodeLoad>? OtherLoad { get; init; }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Settings;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Store;
@@ -8,7 +9,7 @@ using Quorate.Scheduler.Service.Store;
 namespace Quorate.Scheduler.Service.Evaluation;
 
 /// <summary>Loads the services that an evaluation concerns. Only a sweep, a new membership or a new configuration concerns all.</summary>
-internal sealed class EvaluationLoader(ConfigurationHolder configuration)
+internal sealed class EvaluationLoader(ConfigurationHolder configuration, QuorateOptions options)
 {
     /// <summary>The membership and configuration of the last full load.</summary>
     private (long Generation, string Digest) _loadedAt;
@@ -26,7 +27,8 @@ internal sealed class EvaluationLoader(ConfigurationHolder configuration)
         EvaluationInput input = new(state.Newest, state.Evaluated, [], state.Configuration, [])
         {
             EvaluatedConfiguration = state.EvaluatedConfiguration,
-            HasOlderScheduler = state.HasOlderScheduler,
+            SuccessorObjection = !options.Successors ? "Quorate__Successors is false"
+                : state.HasOlderScheduler ? "a scheduler of 0.5.0 is running" : null,
         };
         (long, string) now = (state.Newest.Generation, state.Configuration.Digest);
         bool isFull = request.IsSweep || input.IsMembershipNew || input.IsConfigurationNew || _loadedAt != now;

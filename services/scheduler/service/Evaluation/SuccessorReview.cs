@@ -23,14 +23,14 @@ internal sealed class SuccessorReview
         foreach (ServiceRecord record in situation.Services
             .Where(record => record.Successor is { Withdrawal: null } && !situation.Parked.Contains(record.Name)))
         {
-            if ((input.HasOlderScheduler ? new(null, "a scheduler of 0.5.0 is running") : planner.FindWithdrawal(record)) is { } withdrawal)
+            if ((input.SuccessorObjection is { } objection ? new(null, objection) : planner.FindWithdrawal(record)) is { } withdrawal)
             {
                 changes.Add((record.Name, withdrawal));
             }
         }
 
         // A new membership can mean a takeover, which must not wait for this.
-        if (changes.Count > 0 || !isSweep || input is { IsMembershipNew: true } or { HasOlderScheduler: true })
+        if (changes.Count > 0 || !isSweep || input is { IsMembershipNew: true } or { SuccessorObjection: not null })
         {
             return changes;
         }

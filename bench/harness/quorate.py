@@ -64,7 +64,8 @@ def cluster_conf(work: Workload, version: int, preferred: str | None, has_servic
         lines.append(f'<clusternode name="{node}" nodeid="{number}">{fence}</clusternode>')
     lines.append('</clusternodes><fencedevices><fencedevice name="switch" agent="fence_bench"/></fencedevices><rm>')
     if preferred:
-        lines.append(f'<failoverdomains><failoverdomain name="victim"><failoverdomainnode name="{preferred}"/></failoverdomain>')
+        lines.append('<failoverdomains><failoverdomain name="victim" failback_delay="0">')  # its node is lost repeatedly
+        lines.append(f'<failoverdomainnode name="{preferred}"/></failoverdomain>')
         lines.append("</failoverdomains>")
     for service in [*work.services, MOVED] if has_services else []:
         domain = ' domain="victim"' if preferred and service != MOVED else ""

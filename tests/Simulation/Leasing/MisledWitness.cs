@@ -6,14 +6,15 @@ using Quorate.Tests.Simulation.Engine;
 namespace Quorate.Tests.Simulation.Leasing;
 
 /// <summary>The mutations that give a replica's silence witness wrong input.</summary>
-internal sealed class MisledWitness(World world, SilenceWitness witness) : ISilenceWitness
+internal sealed class MisledWitness(World world, SilenceWitness witness, bool isOldVersion) : ISilenceWitness
 {
     public void Hear(NodeHeartbeat heartbeat) =>
         witness.Hear(world.Breaks(Mutation.SilenceAboveHeard) ? heartbeat with { Sequence = long.MaxValue } : heartbeat);
 
     public Reading Annotate(Reading reading) => Mislead(reading with
     {
-        Unrenewable = !world.HasSuccessors ? []
+        // An older release reads no replica sets, and does not publish this.
+        Unrenewable = !world.HasSuccessors || isOldVersion ? []
             : world.Breaks(Mutation.LostSuccessorCleared) ? [.. reading.Rows.Select(row => row.Incarnation)] : reading.Unrenewable,
     });
 

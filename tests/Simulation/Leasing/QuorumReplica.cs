@@ -66,7 +66,7 @@ internal sealed class QuorumReplica : IBusSender
         _clockJump = _world.Breaks(Mutation.RestartSkipsWait) ? Hour : 0;
         FailsafeReporter failsafe = new(keeper, timing, Log<FailsafeReporter>());
         _witness = new SilenceWitness(timing, options, static () => null, keeper.Begun, time);
-        MisledWitness witness = new(_world, _witness);
+        MisledWitness witness = new(_world, _witness, _isOldVersion);
         PeerNetwork peers = new(
             _world, cluster.Network, Life, _isOldVersion ? 0 : cluster.QuorumHosts.Length,
             at => cluster.QuorumReplicas.ElementAtOrDefault(at) is { _isOldVersion: false } other ? (other.Life, other._witness) : null);

@@ -6,7 +6,7 @@ using Quorate.Quorum.Core.Peers;
 namespace Quorate.Quorum.Core.Takeovers;
 
 /// <summary>Decides when the replicas fence a node without the database (rule S19). Any other case waits for the database.</summary>
-/// <remarks>A verified power-off is proof whoever ordered it. The vote only protects a healthy node, and the quorum.</remarks>
+/// <remarks>A verified power-off always ends an incarnation. The vote only protects a healthy node, and the quorum.</remarks>
 internal static class FenceVote
 {
     /// <summary>When this replica votes against the row if the silence lasts; null if it would not.</summary>

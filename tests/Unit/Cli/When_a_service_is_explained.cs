@@ -49,6 +49,21 @@ public sealed class When_a_service_is_explained
         Assert.Equal(["  n1  good     eligible", "  n2  good     selected"], WhyText.Of(why).Split(Environment.NewLine)[2..]);
     }
 
+    [Theory]
+    [InlineData("n2", null, "Successor: n2")]
+    [InlineData(null, "it is frozen", "No successor: it is frozen")]
+    public void The_second_line_names_the_successor_or_why_there_is_none(string? successor, string? reason, string line)
+    {
+        ServiceView service = Service(ServiceState.Started) with
+        {
+            Successor = successor is null ? null : new NodeName(successor), NoSuccessorReason = reason,
+        };
+
+        string text = WhyText.Of(new PlacementView { Service = service, Action = "leavealone", Reason = "it runs", Nodes = [] });
+
+        Assert.Equal(line, text.Split(Environment.NewLine)[1]);
+    }
+
     /// <summary>The nodes may look otherwise by now: who was drained then could take it today.</summary>
     [Fact]
     public void The_decision_that_put_it_there_is_told_as_it_was_made()

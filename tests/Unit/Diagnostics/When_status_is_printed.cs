@@ -31,6 +31,16 @@ public sealed class When_status_is_printed
         Assert.Matches("service:web +started +n1 .* end", string.Join('\n', StatusTable.Lines(Wide, int.MaxValue, hasColor: false)));
 
     [Fact]
+    public void Successors_have_a_column_only_if_a_service_has_one()
+    {
+        static string Page(ServiceView service) =>
+            string.Join('\n', StatusTable.ServiceLines(Status with { Services = [service] }, int.MaxValue, hasColor: false));
+
+        Assert.Matches(@"Health +Successor +Since.*\n +service:web +started +n1 +\S+ +n2 ", Page(Web with { Successor = new("n2") }));
+        Assert.DoesNotContain("Successor", Page(Web), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_service_whose_owner_is_lost_is_not_green()
     {
         ServiceView web = Web with { Health = ServiceHealth.Unknown };

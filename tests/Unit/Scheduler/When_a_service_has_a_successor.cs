@@ -149,6 +149,23 @@ public sealed class When_a_service_has_a_successor
     }
 
     [Fact]
+    public void A_freeze_that_a_lost_successor_never_confirms_gets_one_response_after_a_minute()
+    {
+        Prepare();
+        _cluster.Node("b", NodeState.Lost).Command("s", CommandKind.Freeze);
+        Decision After(int seconds)
+        {
+            _cluster.Now += TimeSpan.FromSeconds(seconds);
+            return _cluster.Decide("s", new ServiceEvent.InventoryReported(Cluster.N("a"), Cluster.Life("a"), null, Sequence: 9));
+        }
+
+        Assert.Null(After(59).Answered());
+        Assert.Equal(ResultCode.FencePending, After(1).Answered());
+        Assert.Null(Reports(StartState.Withdrawn).Answered());
+        Assert.True(_cluster["s"].IsFrozen);
+    }
+
+    [Fact]
     public void A_silent_successor_keeps_every_other_node_from_starting_the_service_until_it_is_fenced()
     {
         Prepare();

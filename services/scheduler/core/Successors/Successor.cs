@@ -29,6 +29,9 @@ internal sealed record Successor(NodeName Node, Incarnation Incarnation, long Ep
 
     /// <summary>The responses to commands that forbid the start, which are sent once the withdrawal is confirmed.</summary>
     public ImmutableArray<Effect.Answer> Answers { get; init; } = [];
+
+    /// <summary>When the first of the <see cref="Answers"/> began to wait.</summary>
+    public DateTimeOffset? AnswersSince { get; init; }
 }
 
 /// <summary>What a successor reports of its start.</summary>

@@ -46,7 +46,8 @@ internal static class SuccessorGate
                 return Postpone(new Draft(situation), before, cause);
             }
 
-            draft.Next = draft.Next with { Successor = waiting with { Answers = [.. waiting.Answers, .. promises] } };
+            waiting = waiting with { Answers = [.. waiting.Answers, .. promises], AnswersSince = waiting.AnswersSince ?? situation.Now };
+            draft.Next = draft.Next with { Successor = waiting };
         }
 
         // The withdrawal goes first, because the result of a stop waits for it.

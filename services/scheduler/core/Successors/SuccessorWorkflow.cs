@@ -11,6 +11,9 @@ internal static class SuccessorWorkflow
     /// <summary>By then the fence that a takeover relied on is stored, unless the replicas have lost it or the owner survived it.</summary>
     private static readonly TimeSpan FenceWaitMax = TimeSpan.FromSeconds(30);
 
+    /// <summary>A successor that stays silent for so long cannot be fenced without an operator.</summary>
+    private static readonly TimeSpan AnswerWaitMax = TimeSpan.FromMinutes(1);
+
     public static Decision OnChosen(Draft draft, ServiceEvent.SuccessorChosen choice)
     {
         ServiceRecord service = draft.Next;
@@ -93,6 +96,7 @@ internal static class SuccessorWorkflow
     /// <summary>Acts on the end of the successor or of the owner.</summary>
     public static void Settle(Draft draft)
     {
+        AnswerOverdue(draft);
         (ServiceRecord service, MembershipView membership) = (draft.Next, draft.Situation.Membership);
         if (service is not { Successor: { } successor, Owner: { } owner, OwnerIncarnation: { } incarnation })
         {
@@ -153,6 +157,26 @@ internal static class SuccessorWorkflow
                 ConfigurationDigest = next.ConfigurationDigest, ConfigurationVersion = next.ConfigurationVersion,
                 Priority = draft.Situation.Definition?.Priority ?? 0, Facts = service.Facts,
             }));
+    }
+
+    private static void AnswerOverdue(Draft draft)
+    {
+        if (draft.Next.Successor is not { AnswersSince: { } since, Node: var node } successor
+            || (draft.Situation.Now - since).Duration() < AnswerWaitMax
+            || draft.Situation.Membership.HasEnded(new(node, successor.Incarnation), draft.Next))
+        {
+            return;
+        }
+
+        Change(draft, successor with { Answers = [], AnswersSince = null });
+        foreach (Effect.Answer answer in successor.Answers)
+        {
+            draft.Answer(answer.RequestId, ResultCode.FencePending,
+            [
+                $"the command is stored, but the successor {node} has not confirmed it, and may still start the service if its owner fails "
+                    + $"(if {node} is powered off, run: quorate fence ack {node})",
+            ]);
+        }
     }
 
     private static void Change(Draft draft, Successor next) =>

@@ -354,6 +354,15 @@ internal enum Mutation
     /// <summary>S18: a guard does not find what its predecessor journaled in memory.</summary>
     MemoryJournalLost,
 
+    /// <summary>S18: an executor forgets the withdrawal of a start that it has not received yet.</summary>
+    EarlyWithdrawalForgotten,
+
+    /// <summary>S18: the epoch of a prepared start is not reserved in the row.</summary>
+    NoReservedEpoch,
+
+    /// <summary>S18: a successor takes its starts although no replica has renewed its lease since the end of the owner.</summary>
+    TakenWithoutRenewal,
+
     /// <summary>S19: one replica's vote is enough.</summary>
     OneVote,
 

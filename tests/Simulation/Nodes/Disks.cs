@@ -131,7 +131,7 @@ internal sealed class ExecutorDisk(NodeMachine machine, Life life, LeaseJudge ju
         if (taken is { IsBusy: true, Order.Action: NodeAction.Start } && _world.Now > _openedAt)
         {
             judge.CheckStart();
-            machine.Cluster.SuccessorJudge.CheckTaken(taken.Order);
+            machine.Cluster.SuccessorJudge.CheckTaken(taken.Order, judge);
         }
 
         (ServiceName service, var files) = (taken.Order.Service, machine.Operations.Taken);

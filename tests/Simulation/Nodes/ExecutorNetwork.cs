@@ -19,6 +19,8 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
     private readonly World _world = machine.Cluster.World;
     private readonly MessageMutations _mutations = new(machine, judge);
     private readonly StartMessages _starts = new(machine, life);
+    private HeartbeatAnswer? _lastGrant;
+    private bool _forgesRenewal;
 
     public bool IsAlive => _cluster.Network.Connects(machine.Host, Host.Broker);
 
@@ -92,6 +94,13 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
         NodeHeartbeat heartbeat, TimeSpan timeout, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
     {
         Action<HeartbeatAnswer>? Receiver() => cancellation.IsCancellationRequested ? null : answered;
+        if (_forgesRenewal && _lastGrant is { } grant)
+        {
+            _forgesRenewal = false;
+            _world.After(0, life, () => Receiver()?.Invoke(grant with { Sequence = heartbeat.Sequence }));
+            return NoProblems;
+        }
+
         foreach (var replica in _cluster.QuorumReplicas)
         {
             _cluster.Network.Post(machine.Host, replica.Life, LagMax, () => replica.Hear(AsSent(heartbeat), answer =>
@@ -118,7 +127,14 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
         {
             if (!cancellation.IsCancellationRequested)
             {
-                responded(_world.Breaks(Mutation.TakenWithoutEnd) ? [owner] : ends);
+                ends = _world.Breaks(Mutation.TakenWithoutEnd) ? [owner] : ends;
+                if (ends.Any(end => end.Incarnation == owner.Incarnation))
+                {
+                    judge.NoteEnd(owner.Incarnation);
+                    _forgesRenewal = _world.Breaks(Mutation.TakenWithoutRenewal);
+                }
+
+                responded(ends);
             }
         }
     }
@@ -129,6 +145,7 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
     {
         if (deliver is not null)
         {
+            _lastGrant = answer.Verdict == HeartbeatVerdict.Granted ? answer : _lastGrant;
             judge.Check(answer, () => _mutations.Receive(answer, deliver));
         }
 

@@ -13,12 +13,21 @@ internal sealed class LeaseJudge(NodeMachine machine, Life life, Func<ExecutorSe
     private long _grantedUntil;
     private long _newestGrant;
     private long _newestDenial;
+    private long _newestRenewal;
+
+    /// <summary>The last heartbeat that was sent before the executor learned of each end.</summary>
+    private readonly Dictionary<Incarnation, long> _sentBeforeEnd = [];
 
     public LeaseState Lease => session()?.Lease ?? LeaseState.None;
 
     public void Check(HeartbeatAnswer answer, Action deliver)
     {
         LeaseState before = Lease;
+        if (answer.Verdict is HeartbeatVerdict.Granted or HeartbeatVerdict.Extended)
+        {
+            _newestRenewal = Math.Max(_newestRenewal, answer.Sequence);
+        }
+
         deliver();
         if (answer.Incarnation != session()?.Incarnation || !before.Sent.TryGetValue(answer.Sequence, out long sentAt))
         {
@@ -55,6 +64,11 @@ internal sealed class LeaseJudge(NodeMachine machine, Life life, Func<ExecutorSe
             || (!(machine.Cluster.World.HasFabric && machine.Cluster.Configuration.FindNode(machine.Name) is { HasFenceDevice: true })
                 && Lease.IsValidAt(machine.Clock)),
         "starts without a grant");
+
+    public void NoteEnd(Incarnation owner) => _sentBeforeEnd.TryAdd(owner, Lease.Sent.Keys.LastOrDefault());
+
+    public void CheckTakeover(Incarnation owner) => Require(
+        _newestRenewal > _sentBeforeEnd.GetValueOrDefault(owner), $"takes over from {owner} without a renewal after its end");
 
     private void Require(bool isTrue, string violation)
     {

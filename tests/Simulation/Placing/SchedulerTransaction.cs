@@ -289,6 +289,8 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
             when _world.Breaks(Mutation.OwnerReplacedOnDeadline) && saga.Record.Journey is null or { RequestIds.IsEmpty: true } =>
             saga.Record with { State = ServiceState.Stopped, Owner = null, OwnerIncarnation = null, Pending = null, Journey = null },
         { Record.Successor.Withdrawal: not null } when _world.Breaks(Mutation.SuccessorForgotten) => saga.Record with { Successor = null },
+        { Record.Successor: { } successor } when _world.Breaks(Mutation.NoReservedEpoch) && saga.Record.NewestEpoch == successor.Epoch =>
+            saga.Record with { NewestEpoch = successor.Epoch - 1 },
         _ => _world.Breaks(Mutation.HoldForgotten) ? saga.Record with { Hold = null } : saga.Record,
     };
 

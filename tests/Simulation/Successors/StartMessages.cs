@@ -12,14 +12,16 @@ internal sealed class StartMessages(NodeMachine machine, Life life)
 
     private readonly World _world = machine.Cluster.World;
     private IReadOnlyList<ReservedEpoch> _assumed = [];
+    private IReadOnlyList<ReservedEpoch> _prepared = [];
     private long _session;
 
     public object Receive(object message)
     {
-        if (message is WithdrawStarts withdrawal && _world.Breaks(Mutation.WithdrawalAssumed))
+        if (message is WithdrawStarts withdrawal)
         {
-            _assumed = withdrawal.Starts;
-            return withdrawal with { Starts = [] };
+            _assumed = _world.Breaks(Mutation.WithdrawalAssumed) ? withdrawal.Starts
+                : _world.Breaks(Mutation.EarlyWithdrawalForgotten) ? [.. withdrawal.Starts.Where(IsUnknown)] : [];
+            return _assumed.Count == 0 ? withdrawal : withdrawal with { Starts = [.. withdrawal.Starts.Except(_assumed)] };
         }
 
         if (message is not PrepareStarts starts)
@@ -49,16 +51,19 @@ internal sealed class StartMessages(NodeMachine machine, Life life)
             machine.PastStarts.ToList().ForEach(starts => Repeat(starts, machine.Cluster.Ttl / 4));
         }
 
-        _session = report.Session;
+        (_session, _prepared) = (report.Session, report.Prepared);
         machine.Cluster.SuccessorJudge.NotePrepared(machine, life, inventory.Incarnation, report.Prepared);
         return inventory with
         {
             Starts = !_world.HasSuccessors ? null
-                : _world.Breaks(Mutation.WithdrawalAssumed) ? report with { Withdrawn = _assumed }
+                : _assumed.Count > 0 ? report with { Withdrawn = [.. report.Withdrawn, .. _assumed] }
                 : _world.Breaks(Mutation.TakenStartIgnored) ? report with { Withdrawn = [.. report.Withdrawn, .. report.Taken], Taken = [] }
                 : report,
         };
     }
+
+    private bool IsUnknown(ReservedEpoch start) =>
+        !_prepared.Contains(start) && machine.Executor?.HasTaken(start.Service, start.Epoch) != true;
 
     private void Repeat(PrepareStarts starts, int within)
     {

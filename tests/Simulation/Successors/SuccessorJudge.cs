@@ -49,8 +49,8 @@ internal sealed class SuccessorJudge
         starts.Select(start => RecordOf(start.Service)).OfType<ServiceRecord>().ToList().ForEach(CheckNamed);
     }
 
-    /// <summary>A start is taken only after its owner's end, and only while the row names the successor.</summary>
-    public void CheckTaken(OperateService order)
+    /// <summary>A start is taken only after its owner's end and a renewal, and only while the row names the successor.</summary>
+    public void CheckTaken(OperateService order, LeaseJudge lease)
     {
         if (!order.IsPrepared)
         {
@@ -63,6 +63,11 @@ internal sealed class SuccessorJudge
             && _cluster.AllMachines.Any(machine => machine.Running.ContainsValue(owner) || machine.LeasedIncarnation == owner))
         {
             _cluster.World.Violate($"{order.Incarnation} takes {order.Service} over from {owner}, which has not ended");
+        }
+
+        if (owner != default)
+        {
+            lease.CheckTakeover(owner);
         }
 
         if (!_cluster.Store.WasRestored && RecordOf(order.Service) is { } record && !Names(record, order.Incarnation, order.Epoch))

@@ -74,10 +74,11 @@ class Client:
             self._hurried_at = ()
 
     @contextlib.contextmanager
-    def paused(self) -> Iterator[None]:
-        """Sends nothing, for a time whose commits an operator will discard."""
+    def paused(self, keeps_pending: bool = False) -> Iterator[None]:
+        """Sends nothing. By default, that is for a time whose commits an operator will discard."""
         with self._turn:
-            self.bus.pending.clear()
+            if not keeps_pending:
+                self.bus.pending.clear()
             yield
 
     def audit(self) -> tuple[list[str], list[str], list[str]]:

@@ -1,5 +1,6 @@
 """Plays incidents one after another, each from a fully redundant cluster."""
 
+import contextlib
 import itertools
 import time
 from collections import Counter
@@ -8,6 +9,7 @@ from random import Random
 
 import partial_faults
 from api import Unavailable
+from editor import Editor
 from faults import Fault
 from fence_device import IDEAL, UNRELIABLE, Quality
 from fencing import set_fence_devices
@@ -28,11 +30,13 @@ class Storm:
         self._device = device
         self._counts: Counter[str] = Counter()
         self._machine = judge.testbed.machines[NAMES[0]]
+        self._editor: Editor | None = None
 
     def blow(self, minutes: float, has_fence_devices: bool | None, first: Sequence[str] = ()) -> None:
         """Plays the `first` incidents, then random ones. By default, the seed decides which half of the time has fence devices."""
         began = time.monotonic()
         self._counts.clear()
+        self._editor = Editor(self._judge, Random(f"{self._seed}/edits"))
         for number, name in enumerate(itertools.chain(first, shuffled_kinds(Random(self._seed), self._judge.testbed.layout))):
             progress = (time.monotonic() - began) / (minutes * 60)
             if (progress >= 1 and number >= len(first)) or self._judge.violations:
@@ -44,6 +48,8 @@ class Storm:
             except Skipped as reason:
                 say(f"skipping {name}: {reason}")
         self._summarize()
+        say(f"accepted during the faults: {dict(self._editor.accepted)}")
+        self._editor = None
 
     def play(self, name: str, fault: Fault, has_fence_devices: bool, device: Quality = IDEAL) -> None:
         judge = self._judge
@@ -64,7 +70,8 @@ class Storm:
         scene = Scene(judge.testbed, judge, Random(seed), roles, self._forced_role)
         judge.testbed.fence_device.reset(self._device or device, Random(f"{seed}/device"))
         try:
-            fault(scene)
+            with self._editor.working() if self._editor else contextlib.nullcontext():
+                fault(scene)
         except Skipped:
             self._counts -= Counter([name])
             raise

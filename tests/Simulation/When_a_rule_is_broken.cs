@@ -30,6 +30,7 @@ public sealed class When_a_rule_is_broken(ITestOutputHelper output)
         [Mutation.LostSuccessorCleared] = 12_000_033,
         [Mutation.MemoryJournalLost] = 12_000_062,
         [Mutation.TakenStartIgnored] = 12_000_079,
+        [Mutation.EarlyWithdrawalForgotten] = 12_000_151,
         [Mutation.GivenUpIgnored] = 11_000_006,
         [Mutation.OldNameReleasedFirst] = 11_000_096,
         [Mutation.ChangeNotApplied] = 11_000_039,

@@ -18,6 +18,12 @@ public static class QueueNames
     /// <summary>The queue of the schedulers' replicas for drains and rolls.</summary>
     internal const string SchedulerMaintenance = "scheduler.maintenance.v1";
 
+    /// <summary>The queue, and the exchange, for commands that carry an API token in the header <see cref="TokenHeader"/>.</summary>
+    public const string SchedulerResponders = "scheduler.responders.v1";
+
+    /// <summary>The header of a message for <see cref="SchedulerResponders"/>.</summary>
+    public const string TokenHeader = "Quorate-Token";
+
     /// <summary>The queue of quorum's replicas for what is said again anyway.</summary>
     public const string QuorumHints = "quorum.hints.v1";
 

@@ -1254,6 +1254,7 @@ components:
           command: command in words
           node: n2
           author: author in words
+          reportedLogin: reportedLogin in words
           result: success
           code: 0
           isRefused: false
@@ -1702,6 +1703,7 @@ components:
             command: command in words
             node: n2
             author: author in words
+            reportedLogin: reportedLogin in words
             result: success
             code: 0
             isRefused: false
@@ -1949,6 +1951,7 @@ components:
             reason: started on n2 (best)
             at: 2026-01-31T12:00:00+00:00
             author: author in words
+            reportedLogin: reportedLogin in words
   schemas:
     AcceptArbiter:
       type: object
@@ -2783,6 +2786,10 @@ components:
           - string
           - "null"
           description: Who gave the command; null if unknown. The quorum service does not know the token of an HTTP caller, so its results name only the senders of bus commands.
+        reportedLogin:
+          type:
+          - string
+          - "null"
         result:
           enum:
           - success
@@ -4963,6 +4970,10 @@ components:
           - string
           - "null"
           description: Who gave the command that caused it; null if unknown or if the cluster acted by itself.
+        reportedLogin:
+          type:
+          - string
+          - "null"
       required:
       - service
       - from

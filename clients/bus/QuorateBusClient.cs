@@ -19,6 +19,7 @@ public sealed class QuorateBusClient : QuorateClient
 
     private readonly Brokers _brokers;
     private readonly string _prefix;
+    private readonly string? _token;
 
     /// <summary>Creates a client. It connects at the first request.</summary>
     /// <param name="addresses">The brokers, such as <c>amqps://operator:PASSWORD@alpha:5681</c>, in order of preference.</param>
@@ -28,7 +29,7 @@ public sealed class QuorateBusClient : QuorateClient
         : base(options ??= new BusOptions())
     {
         _brokers = new Brokers(addresses, options);
-        _prefix = options.Prefix ?? "";
+        (_prefix, _token) = (options.Prefix ?? "", options.Token);
     }
 
     /// <summary>Subscribes to events. Every event that is published after this method returns is delivered.</summary>
@@ -81,6 +82,11 @@ public sealed class QuorateBusClient : QuorateClient
         }
 
         CommandAnswered answer = Read(response, BusJson.Default.CommandAnswered);
+        if (answer is { Operation: "", Result: ResultCode.Permission })
+        {
+            throw new AccessDeniedException($"the cluster denied permission ({string.Join("; ", answer.Reasons)})");
+        }
+
         // This response means that the message was parked. The command takes effect if an operator replays it.
         return answer is { Operation: "", Result: ResultCode.Fail, IsRefused: false }
             ? throw new OutcomeUnknownException(command.RequestId, string.Join("; ", answer.Reasons))
@@ -129,8 +135,14 @@ public sealed class QuorateBusClient : QuorateClient
             {
                 ContentType = "application/json", ReplyTo = DirectReplyQueue, UserId = login, Persistent = message is ICommand,
             };
+            bool hasToken = _token is not null && message is ICommand;
+            properties.Headers = !hasToken ? null : new Dictionary<string, object?>
+            {
+                [QueueNames.TokenHeader] = _token, ["MT-MessageType"] = $"urn:message:{type.Namespace}:{type.Name}",
+            };
+            string exchange = _prefix + (hasToken ? QueueNames.SchedulerResponders : type.Name);
             await responses.ConsumeAsync(opened, DirectReplyQueue, autoAck: true, token).ConfigureAwait(false);
-            await opened.BasicPublishAsync(_prefix + type.Name, "", mandatory: true, properties, body, token).ConfigureAwait(false);
+            await opened.BasicPublishAsync(exchange, "", mandatory: true, properties, body, token).ConfigureAwait(false);
         }
     }
 

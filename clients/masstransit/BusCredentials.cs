@@ -7,7 +7,7 @@ public sealed class BusCredentials
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { RespectNullableAnnotations = true };
 
-    /// <summary><c>operator</c> or <c>observer</c>. The broker permits only queue names that begin with the role.</summary>
+    /// <summary><c>operator</c>, <c>responder</c> or <c>observer</c>. Queue names must begin with the role.</summary>
     public required string Role { get; init; }
 
     /// <summary>A URL for each broker, such as <c>amqps://operator:PASSWORD@alpha:5681</c>, all with the same login.</summary>
@@ -18,6 +18,9 @@ public sealed class BusCredentials
 
     /// <summary>The cluster's <c>Quorate__BusPrefix</c>, if it has one.</summary>
     public string? Prefix { get; init; }
+
+    /// <summary>For a responder: the API token that permits its commands, and is recorded as their author.</summary>
+    public string? Token { get; set; }
 
     /// <summary>Reads a credentials file.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>

@@ -1,20 +1,21 @@
 using System.Collections.Frozen;
 using MassTransit;
 using Quorate.Client.Bus;
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 
 namespace Quorate.Client.MassTransit;
 
 /// <summary>Makes a bus use the cluster's exchanges without declaring them, and keep everything else under its own prefix.</summary>
-internal sealed class ClusterTopology(IEntityNameFormatter defaults, string busPrefix, string ownPrefix)
+internal sealed class ClusterTopology(IEntityNameFormatter defaults, string busPrefix, string ownPrefix, bool isResponder)
     : IEntityNameFormatter, IEndpointConfigurationObserver
 {
     private static readonly FrozenSet<Type> Messages = typeof(ICommand).Assembly.GetExportedTypes()
         .Where(type => type.Namespace == typeof(ICommand).Namespace && !type.IsValueType).ToFrozenSet();
 
-    public static void Configure(IRabbitMqBusFactoryConfigurator bus, string busPrefix, string ownPrefix)
+    public static void Configure(IRabbitMqBusFactoryConfigurator bus, string busPrefix, string ownPrefix, bool isResponder)
     {
-        ClusterTopology topology = new(bus.MessageTopology.EntityNameFormatter, busPrefix, ownPrefix);
+        ClusterTopology topology = new(bus.MessageTopology.EntityNameFormatter, busPrefix, ownPrefix, isResponder);
         bus.MessageTopology.SetEntityNameFormatter(topology);
         bus.ConnectEndpointConfigurationObserver(topology);
         bus.OverrideDefaultBusEndpointQueueName($"{ownPrefix}{Guid.NewGuid():N}");
@@ -25,7 +26,8 @@ internal sealed class ClusterTopology(IEntityNameFormatter defaults, string busP
     }
 
     public string FormatEntityName<T>() =>
-        Messages.Contains(typeof(T)) ? busPrefix + typeof(T).Name : ownPrefix + defaults.FormatEntityName<T>();
+        isResponder && typeof(T).IsAssignableTo(typeof(ICommand)) ? busPrefix + QueueNames.SchedulerResponders
+        : Messages.Contains(typeof(T)) ? busPrefix + typeof(T).Name : ownPrefix + defaults.FormatEntityName<T>();
 
     public void EndpointConfigured<T>(T configurator) where T : IReceiveEndpointConfigurator
     {

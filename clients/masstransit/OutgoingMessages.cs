@@ -1,4 +1,5 @@
 using MassTransit;
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
@@ -6,13 +7,14 @@ using RabbitMQ.Client.Exceptions;
 namespace Quorate.Client.MassTransit;
 
 /// <summary>Names the author of each request, and reports the broker's refusals, which MassTransit would retry like an outage.</summary>
-internal sealed class OutgoingMessages(string login) : ISendObserver, IPublishObserver
+internal sealed class OutgoingMessages(string login, string? token) : ISendObserver, IPublishObserver
 {
     public Task PreSend<T>(SendContext<T> context) where T : class
     {
         if (context.Message is ICommand or IQuery && context.TryGetPayload(out RabbitMqSendContext? sent))
         {
             (sent.BasicProperties.UserId, sent.Mandatory) = (login, true);
+            context.Headers.Set(QueueNames.TokenHeader, context.Message is ICommand ? token : null);
         }
 
         return Task.CompletedTask;

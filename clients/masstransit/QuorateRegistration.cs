@@ -26,18 +26,20 @@ public static class QuorateRegistration
             throw new ArgumentException($"the name must have 1 to {NameLengthMax} letters, digits and hyphens", nameof(name));
         }
 
-        if (credentials.Role is not ("operator" or "observer"))
+        if (credentials.Role is not ("operator" or "responder" or "observer"))
         {
-            throw new ArgumentException("the role must be operator or observer", nameof(credentials));
+            throw new ArgumentException("the role must be operator, responder or observer", nameof(credentials));
         }
 
+        string? token = credentials.Role != "responder" ? null
+            : credentials.Token ?? throw new ArgumentException("a responder needs an API token; set Token", nameof(credentials));
         BrokerHosts hosts = new(credentials);
         string ownPrefix = $"{credentials.Prefix}{credentials.Role}.{name}.";
         registration.UsingRabbitMq((context, bus) =>
         {
             hosts.Configure(bus);
-            ClusterTopology.Configure(bus, credentials.Prefix ?? "", ownPrefix);
-            OutgoingMessages outgoing = new(hosts.Login);
+            ClusterTopology.Configure(bus, credentials.Prefix ?? "", ownPrefix, isResponder: token is not null);
+            OutgoingMessages outgoing = new(hosts.Login, token);
             bus.ConnectSendObserver(outgoing);
             bus.ConnectPublishObserver(outgoing);
             configure?.Invoke(context, bus);

@@ -1,4 +1,5 @@
 using Quorate.Contracts.V1;
+using static Quorate.Contracts.Commands.CommandPermission;
 
 namespace Quorate.Contracts.Commands;
 
@@ -76,13 +77,13 @@ internal static class CommandCatalogue
         Service<ConfirmServiceStopped>(
             "confirm-stopped", ["node"], its => new() { RequestId = its.Id, Service = its.Service, Node = its.Node }) with
         {
-            CommandLine = "disable --confirm-stopped",
+            CommandLine = "disable --confirm-stopped", Permission = Administers,
             Effect = "Lets other nodes start the service although its stop was not verified. "
                 + "If it is still running, a second instance can corrupt shared data.",
         },
         Service<UnparkService>("unpark", [], its => new() { RequestId = its.Id, Service = its.Service, Node = its.Node }) with
         {
-            HasPreview = false,
+            HasPreview = false, Permission = Administers,
             Help = new("Resume management of a service that was quarantined after an internal error (flag parked). Check "
                 + "first where it is running.", HelpGroup.Recovery, "unpark web"),
             Effect = "Resumes management of a quarantined service. If it runs on a node that is not its owner, it can run twice.",
@@ -117,23 +118,25 @@ internal static class CommandCatalogue
     public static IReadOnlyList<CommandDescription> All { get; } =
     [
         .. OfServices,
-        new(OrderName.Fence, typeof(FenceNode), "fence"),
-        new(OrderName.AcknowledgeFence, typeof(AcknowledgeFence), "fence ack"),
-        new(OrderName.Drain, typeof(DrainNode), "drain"),
-        new(OrderName.Undrain, typeof(UndrainNode), "undrain"),
-        new(StartRollName, typeof(StartRoll), "roll") { IsNew = true },
-        new(ResumeRollName, typeof(ResumeRoll), "roll resume") { IsNew = true },
-        new(CancelRollName, typeof(CancelRoll), "roll cancel") { IsNew = true },
-        new(OrderName.MaintenanceOn, typeof(SetMaintenance), "maintenance on"),
-        new(OrderName.MaintenanceOff, typeof(SetMaintenance), "maintenance off")
+        new(OrderName.Fence, typeof(FenceNode), "fence", Administers),
+        new(OrderName.AcknowledgeFence, typeof(AcknowledgeFence), "fence ack", Administers),
+        new(OrderName.Drain, typeof(DrainNode), "drain", Drains),
+        new(OrderName.Undrain, typeof(UndrainNode), "undrain", Drains),
+        new(StartRollName, typeof(StartRoll), "roll", Administers) { IsNew = true },
+        new(ResumeRollName, typeof(ResumeRoll), "roll resume", Administers) { IsNew = true },
+        new(CancelRollName, typeof(CancelRoll), "roll cancel", Administers) { IsNew = true },
+        new(OrderName.MaintenanceOn, typeof(SetMaintenance), "maintenance on", Administers),
+        new(OrderName.MaintenanceOff, typeof(SetMaintenance), "maintenance off", Administers)
         {
             IsSelectedBy = message => message is SetMaintenance { IsOn: false },
         },
-        new(OrderName.Lock, typeof(LockServices), "lock"),
-        new(OrderName.Unlock, typeof(UnlockServices), "unlock"),
-        new(OrderName.AcceptArbiter, typeof(AcceptArbiter), "arbiter accept"),
-        new("apply-configuration", typeof(ApplyConfiguration), "config apply"),
+        new(OrderName.Lock, typeof(LockServices), "lock", Administers),
+        new(OrderName.Unlock, typeof(UnlockServices), "unlock", Administers),
+        new(OrderName.AcceptArbiter, typeof(AcceptArbiter), "arbiter accept", Administers),
+        new("apply-configuration", typeof(ApplyConfiguration), "config apply", Administers),
     ];
+
+    public static CommandDescription? Find(string? name) => All.FirstOrDefault(command => command.Name == name);
 
     public static CommandDescription? FindOfService(string? name) => OfServices.FirstOrDefault(command => command.Name == name);
 
@@ -145,5 +148,5 @@ internal static class CommandCatalogue
         ?? throw new ArgumentException($"{message.GetType().Name} is not a command of the cluster", nameof(message));
 
     private static CommandDescription Service<T>(string name, string[] arguments, Func<ServiceArguments, T> create)
-        where T : class, IServiceCommand => new(name, typeof(T), name) { Arguments = arguments, Create = create };
+        where T : class, IServiceCommand => new(name, typeof(T), name, ControlsService) { Arguments = arguments, Create = create };
 }

@@ -6,7 +6,8 @@ namespace Quorate.Contracts.Commands;
 /// <param name="Name">Its name in the history. For a service command, also the end of its route.</param>
 /// <param name="Message">Its bus message.</param>
 /// <param name="CommandLine">The words after <c>quorate</c>, and the option that selects it, if any.</param>
-internal sealed record CommandDescription(string Name, Type Message, string CommandLine)
+/// <param name="Permission">Who may give it.</param>
+internal sealed record CommandDescription(string Name, Type Message, string CommandLine, CommandPermission Permission)
 {
     /// <summary>For a service command: the HTTP fields that it uses besides the request id.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];

@@ -24,6 +24,9 @@ public sealed record CommandAnswered : IEvent
     /// </summary>
     public string? Author { get; init; }
 
+    /// <inheritdoc cref="Views.OperationView.ReportedLogin"/>
+    public string? ReportedLogin { get; init; }
+
     public required ResultCode Result { get; init; }
 
     /// <summary><see cref="Result"/> as rgmanager's numeric code: 0 or negative.</summary>

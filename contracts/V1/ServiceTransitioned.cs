@@ -19,4 +19,7 @@ public sealed record ServiceTransitioned : IEvent
 
     /// <summary>Who gave the command that caused it; null if unknown or if the cluster acted by itself.</summary>
     public string? Author { get; init; }
+
+    /// <inheritdoc cref="Views.OperationView.ReportedLogin"/>
+    public string? ReportedLogin { get; init; }
 }

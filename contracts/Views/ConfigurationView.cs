@@ -18,6 +18,9 @@ public sealed record ConfigurationView
     /// <summary>Who applied it; null if unknown or if a scheduler read it from its file.</summary>
     public string? Author { get; init; }
 
+    /// <inheritdoc cref="OperationView.ReportedLogin"/>
+    public string? ReportedLogin { get; init; }
+
     /// <summary>What it has changed, in one line and without values; null if an earlier release stored it and none was added yet.</summary>
     public string? Summary { get; init; }
 

@@ -26,6 +26,9 @@ public sealed record EventView
     /// <summary>Who gave the command behind an <c>operation</c> or <c>transition</c>; null if unknown, and for other kinds.</summary>
     public string? Author { get; init; }
 
+    /// <inheritdoc cref="OperationView.ReportedLogin"/>
+    public string? ReportedLogin { get; init; }
+
     /// <summary>The corresponding bus message; null for a gap.</summary>
     public JsonElement? Details { get; init; }
 }

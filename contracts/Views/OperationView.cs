@@ -15,6 +15,9 @@ public sealed record OperationView
     /// <summary>Who gave the command: the name of the API token, or the user that the broker verified. Null if unknown.</summary>
     public string? Author { get; init; }
 
+    /// <summary>The person that the client has named, such as the login behind sudo. It is not verified; null if none.</summary>
+    public string? ReportedLogin { get; init; }
+
     /// <summary>The service; null for a node or cluster command.</summary>
     public ServiceName? Service { get; init; }
 

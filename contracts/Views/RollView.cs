@@ -24,6 +24,9 @@ public sealed record RollView
 
     public string? Author { get; init; }
 
+    /// <inheritdoc cref="OperationView.ReportedLogin"/>
+    public string? ReportedLogin { get; init; }
+
     public DateTimeOffset? StartedAt { get; init; }
 
     public DateTimeOffset? EndedAt { get; init; }

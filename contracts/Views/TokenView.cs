@@ -9,6 +9,9 @@ public sealed record TokenView
 
     public required string Role { get; init; }
 
+    /// <inheritdoc cref="CallerView.Services"/>
+    public IReadOnlyList<ServiceName>? Services { get; init; }
+
     /// <summary><c>cluster</c>; <c>file</c> for the file of the scheduler that responded; <c>machine</c> for a node's own.</summary>
     public required string Source { get; init; }
 

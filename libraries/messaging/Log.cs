@@ -148,7 +148,7 @@ internal static partial class Log
     public static partial void ParkedMessagesDropped(this ILogger logger, string queue);
 
     [LoggerMessage(EventId = 1530, Level = LogLevel.Warning,
-        Message = "The API on {Addresses} is open: it accepts commands without authentication. "
+        Message = "The API on {Addresses} is open: it needs no token. "
             + "Set Quorate:TokensFile, or listen only on 127.0.0.1")]
     public static partial void ApiIsOpen(this ILogger logger, string addresses);
 

@@ -26,6 +26,7 @@ static AdminCommands Admin() => new(
         ("certificates", SetupCommand.CertificatesGroup),
         ("database", SetupCommand.DatabaseGroup),
         ("broker", BrokerCommand.Create),
+        ("scrape-config", ScrapeConfigCommand.Create),
         ("report", ReportCommand.Create),
         ("demo", DemoCommand.Create),
     ],

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Serialization.Metadata;
+using Quorate.Contracts;
 
 namespace Quorate.Client.Http;
 
@@ -45,6 +46,10 @@ internal sealed class HttpTransport : IDisposable
         }
 
         _client = new HttpClient(options.Handler ?? CreateHandler(options.CertificateAuthority)) { Timeout = Timeout.InfiniteTimeSpan };
+        if (options.Login is { Length: > 0 } login)
+        {
+            _client.DefaultRequestHeaders.Add(ReportedLogins.Header, Uri.EscapeDataString(login));
+        }
     }
 
     public TimeSpan RequestTimeout => _options.RequestTimeout;

@@ -16,8 +16,11 @@ public sealed class ApiAccess
 {
     private ApiAccess(TokensFile? tokens) => Tokens = tokens;
 
-    /// <summary>False while everybody who reaches the API may do everything.</summary>
+    /// <summary>False while the API needs no token.</summary>
     public bool IsProtected => Tokens is not null;
+
+    /// <inheritdoc cref="QuorateOptions.TrustsNetwork"/>
+    internal bool TrustsNetwork { get; private init; }
 
     /// <summary>Null where no tokens are configured.</summary>
     internal TokensFile? Tokens { get; }
@@ -28,7 +31,8 @@ public sealed class ApiAccess
     {
         try
         {
-            services.AddSingleton(new ApiAccess(options.TokensFile.Length == 0 ? null : new TokensFile(options.TokensFile, TimeProvider.System)));
+            TokensFile? tokens = options.TokensFile.Length == 0 ? null : new(options.TokensFile, TimeProvider.System);
+            services.AddSingleton(new ApiAccess(tokens) { TrustsNetwork = options.TrustsNetwork });
         }
         catch (SettingsException failure)
         {
@@ -64,10 +68,11 @@ public sealed class ApiAccess
         app.Use((HttpContext context, RequestDelegate next) =>
         {
             // Said before it is done, so that nothing is done without it; and never of a node, whose heartbeats would bury the rest.
-            if (context.User.Identity?.Name is { Length: > 0 } name && !HttpMethods.IsGet(context.Request.Method)
-                && !HttpMethods.IsHead(context.Request.Method) && context.User.IsInRole(ApiRole.Operator))
+            if (context.User.Identity?.Name is { Length: > 0 } && !HttpMethods.IsGet(context.Request.Method)
+                && !HttpMethods.IsHead(context.Request.Method) && context.User.IsInRole(ApiRole.Responder))
             {
-                logger.AskedFor(context.Request.Method, context.Request.Path, name);
+                string caller = Callers.Describe(context) ?? "";
+                logger.AskedFor(context.Request.Method, context.Request.Path, caller);
             }
             return next(context);
         });

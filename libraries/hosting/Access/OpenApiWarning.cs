@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Quorate.Hosting.Access;
 
-/// <summary>Says at start that everybody who reaches this API may do everything, where more than this machine reaches it.</summary>
+/// <summary>Says at start that this API needs no token, where more than this machine reaches it.</summary>
 internal sealed class OpenApiWarning(ApiAccess access, IServer server, ILogger<ApiAccess> logger) : IHostedLifecycleService
 {
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

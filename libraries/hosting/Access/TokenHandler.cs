@@ -1,4 +1,4 @@
-using System.Security.Claims;
+using System.Net;
 using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
@@ -10,8 +10,8 @@ using Microsoft.Net.Http.Headers;
 namespace Quorate.Hosting.Access;
 
 /// <summary>
-/// Knows a caller by the header <c>Authorization: Bearer TOKEN</c>. Where no tokens are configured everybody is let in with every role, so that
-/// there is one way through, open or not.
+/// Knows a caller by the header <c>Authorization: Bearer TOKEN</c>. Where no tokens are configured, a caller on this machine is
+/// an operator, and any other an observer.
 /// </summary>
 internal sealed class TokenHandler(
     IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory loggers, UrlEncoder encoder, ApiAccess access,
@@ -24,7 +24,9 @@ internal sealed class TokenHandler(
     {
         if (access.Tokens is not { } file)
         {
-            return Success("", ApiRole.All);
+            // A Unix socket has no address.
+            bool isTrusted = access.TrustsNetwork || Context.Connection.RemoteIpAddress is not { } from || IPAddress.IsLoopback(from);
+            return Success(new(isTrusted ? ApiRole.Operator : ApiRole.Observer, "", default), ApiRole.Node, ApiRole.Metrics);
         }
         // Without a token as well: what is wrong with the file is logged also while nobody calls but the health checks.
         TokenTable tokens = file.Current(Logger);
@@ -34,7 +36,10 @@ internal sealed class TokenHandler(
         }
 
         AccessToken? token = shared is null ? tokens.Find(secret) : await shared.FindAsync(secret, tokens.Find(secret));
-        return token is null ? AuthenticateResult.Fail("the token is not known") : Success(token.Name, [token.Role]);
+        // A quorum replica knows of no revocation, so that no person's token may open anything there.
+        return token is null ? AuthenticateResult.Fail("the token is not known")
+            : shared is not null && ApiRole.OfPeople.Contains(token.Role) ? Success(token, ApiRole.Metrics)
+            : Success(token);
     }
 
     protected override Task HandleChallengeAsync(AuthenticationProperties properties)
@@ -51,13 +56,12 @@ internal sealed class TokenHandler(
 
     protected override Task HandleForbiddenAsync(AuthenticationProperties properties) => ApiProblem.WriteAsync(
         Context, StatusCodes.Status403Forbidden, "not allowed",
-        $"{Request.Method} {Request.Path} takes a token of role {RoleNeeded()}; the one of {Context.User.Identity?.Name} has role "
-            + $"{string.Join(", ", Context.User.FindAll(ClaimTypes.Role).Select(static role => role.Value))}");
+        $"{Request.Method} {Request.Path} takes a token of role {RoleNeeded()}; " + (access.IsProtected
+            ? $"the one of {Context.User.Identity?.Name} has role {Callers.Of(Context.User).Role}"
+            : "this scheduler has no tokens, and permits it only over loopback. Set Quorate__TokensFile or Quorate__TrustsNetwork"));
 
-    private static AuthenticateResult Success(string name, IReadOnlyList<string> roles) => AuthenticateResult.Success(new AuthenticationTicket(
-        new ClaimsPrincipal(new ClaimsIdentity(
-            [new Claim(ClaimTypes.Name, name), .. roles.Select(static role => new Claim(ClaimTypes.Role, role))], SchemeName)),
-        SchemeName));
+    private static AuthenticateResult Success(AccessToken token, params string[] more) =>
+        AuthenticateResult.Success(new AuthenticationTicket(Callers.PrincipalOf(token, more), SchemeName));
 
     private string? Sent() =>
         Request.Headers.Authorization is [{ } header] && header.StartsWith($"{SchemeName} ", StringComparison.OrdinalIgnoreCase)

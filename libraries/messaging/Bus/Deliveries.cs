@@ -3,6 +3,7 @@ using MassTransit;
 using MassTransit.Metadata;
 using MassTransit.RabbitMqTransport;
 using MassTransit.Serialization;
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Parked;
 using Quorate.Hosting.Replies;
@@ -27,6 +28,7 @@ internal static class Deliveries
             IsExpired = IsExpired(context, message, time.GetUtcNow()),
             Unknown = message is ICommand ? UnknownFields.Of(context, message.GetType()) : UnknownFields.None,
             ReplyTo = ReplyToOf(context),
+            Token = context.Headers.TryGetHeader(QueueNames.TokenHeader, out object? token) ? (token as string)?.Trim() : null,
             User = PropertiesOf(context.ReceiveContext)?.UserId is { Length: > 0 } user ? ParkedText.Plain(user, user.Length) : null,
         };
         return delivery with { IsFromProgram = isPlain || delivery.ReplyTo is not null || delivery.User is not null || !IsOurs(context) };

@@ -18,6 +18,9 @@ public sealed record Delivery(Guid MessageId, DateTimeOffset? SentAt, bool IsRed
     /// <summary>The property <c>user_id</c>, which the broker accepts only from that user; null if the sender did not set it.</summary>
     public string? User { get; init; }
 
+    /// <summary>The API token in the header <see cref="Contracts.QueueNames.TokenHeader"/>; null for none.</summary>
+    internal string? Token { get; init; }
+
     /// <summary>False if one of Quorate's daemons has sent it. A sender can pretend that, so it is no access control.</summary>
     internal bool IsFromProgram { get; init; }
 

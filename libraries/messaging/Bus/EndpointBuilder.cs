@@ -50,6 +50,13 @@ public sealed class EndpointBuilder
     public EndpointBuilder Consumer<TConsumer, T>() where TConsumer : InboxConsumer<T> where T : class =>
         Add<TConsumer>((endpoint, services) => endpoint.Handler<T>(context => Consuming.WithInboxAsync<TConsumer, T>(context, services)));
 
+    /// <summary>Like <see cref="Consumer"/>, for a type that is only sent to this queue.</summary>
+    internal EndpointBuilder UnboundConsumer<TConsumer, T>() where TConsumer : InboxConsumer<T> where T : class
+    {
+        _consumers.Add(static (endpoint, _) => endpoint.ConfigureMessageTopology<T>(enabled: false));
+        return Consumer<TConsumer, T>();
+    }
+
     /// <summary>Consumes <typeparamref name="T"/> without a database.</summary>
     public EndpointBuilder Handler<THandler, T>() where THandler : class, IMessageHandler<T> where T : class =>
         Add<THandler>((endpoint, services) => endpoint.Handler<T>(context => Consuming.PlainAsync<THandler, T>(context, services)));

@@ -20,6 +20,9 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
 
     private const string DirectReplies = "amq.rabbitmq.reply-to.";
 
+    /// <summary>What the names of the cluster's queues begin with.</summary>
+    private static readonly string[] Daemons = ["quorum", "scheduler", "executor", "rmtab", "probe"];
+
     private static readonly JsonSerializerOptions OneLine = new(SystemTextJsonMessageSerializer.Options) { WriteIndented = false };
 
     private readonly SemaphoreSlim _turn = new(1, 1);
@@ -30,10 +33,15 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
     public static byte[] BodyOf(object message, Type type) => JsonSerializer.SerializeToUtf8Bytes(message, type, OneLine);
 
     /// <summary>Publishes and waits for the broker's word.</summary>
-    /// <returns>False when there is no such queue.</returns>
+    /// <returns>False when there is no such queue, or it is one of the cluster's own, which a reader must not fill.</returns>
     public async Task<bool> SendAsync(
         AmqpTcpEndpoint broker, object message, Type type, Guid messageId, ReplyAddress to, CancellationToken cancellationToken)
     {
+        if (Daemons.Any(daemon => to.Address.StartsWith($"{options.BusPrefix}{daemon}.", StringComparison.Ordinal)))
+        {
+            return false;
+        }
+
         BasicProperties properties = new()
         {
             ContentType = to.ClientRequest is null ? "application/json" : SystemTextJsonMessageSerializer.JsonContentType.MediaType,

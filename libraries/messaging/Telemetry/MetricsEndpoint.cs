@@ -11,12 +11,13 @@ public static class MetricsEndpoint
 {
     /// <summary>
     /// Maps <c>/metrics</c>: the metrics of this host as Prometheus text, version 0.0.4. It answers within two seconds whatever is away; what
-    /// cannot be looked up is then missing from it. Open to everybody, as Prometheus comes without a token.
+    /// cannot be looked up is then missing from it.
     /// </summary>
-    public static void MapQuorateMetrics(this IEndpointRouteBuilder routes)
+    public static IEndpointConventionBuilder MapQuorateMetrics(this IEndpointRouteBuilder routes)
     {
         // Made now, before the host starts: what is counted before somebody looks counts too.
         Exposition exposition = routes.ServiceProvider.GetRequiredService<Exposition>();
-        routes.MapGet("/metrics", async () => Results.Text(await exposition.PageAsync(), Exposition.ContentType)).AllowAnonymous().ExcludeFromDescription();
+        return routes.MapGet("/metrics", async () => Results.Text(await exposition.PageAsync(), Exposition.ContentType))
+            .ExcludeFromDescription();
     }
 }

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Quorate.Contracts;
 
 namespace Quorate.Hosting.Access;
 
@@ -12,6 +13,9 @@ namespace Quorate.Hosting.Access;
 public sealed partial record AccessToken(string Role, string Name, ReadOnlyMemory<byte> Hash)
 {
     private const int SecretBytes = 32;
+
+    /// <summary>The only services that a responder may control; null for no limit. A tokens file has no limits.</summary>
+    public IReadOnlyList<ServiceName>? Services { get; init; }
 
     /// <summary>The line in the file.</summary>
     public string Line => $"{Role} {Name} {Convert.ToHexStringLower(Hash.Span)}";

@@ -20,4 +20,7 @@ public enum BusParty
 
     /// <summary>A person or program that may look.</summary>
     Observer,
+
+    /// <summary>An observer that may also send commands with an API token, which decides what is permitted.</summary>
+    Responder,
 }

@@ -33,7 +33,7 @@ public static class BusPermissions
     private const string Parked = @"(quorum|executor|rmtab)\..+_(error|skipped|dead)";
 
     /// <summary>Where answers to questions go.</summary>
-    private const string Askers = @"(operator|observer)\..+";
+    private const string Askers = @"(operator|observer|responder)\..+";
 
     /// <summary>The users of a cluster with what each may do.</summary>
     /// <param name="prefix"><c>Quorate:BusPrefix</c>.</param>
@@ -52,7 +52,7 @@ public static class BusPermissions
     /// <param name="node">Of an executor: its node, or null for any.</param>
     public static BusGrant Of(BusParty party, string prefix, NodeName? node)
     {
-        bool isPerson = party is BusParty.Operator or BusParty.Observer;
+        bool isPerson = BusTraffic.People.Contains(party);
         string own = Own(party, node);
         string[] published = [.. BusTraffic.Routes.Where(route => !route.IsSent && route.Senders.Contains(party)).Select(static route => route.Message)];
         string[] heard = [.. BusTraffic.Routes.Where(route => !(isPerson && route.IsSent) && route.Receivers.Contains(party)).Select(static route => route.Message)];
@@ -60,7 +60,9 @@ public static class BusPermissions
         {
             string[] temporary = [UnnamedQueues, ResponseQueues];
             string requests = Pattern(prefix, [own, .. published], temporary);
-            return new BusGrant(NameOf(party, node), requests, requests, Pattern(prefix, [own, .. heard], temporary));
+            string written = party == BusParty.Responder
+                ? Pattern(prefix, [own, .. published, Literal(QueueNames.SchedulerResponders)], temporary) : requests;
+            return new BusGrant(NameOf(party, node), requests, written, Pattern(prefix, [own, .. heard], temporary));
         }
         string[] mine = [own, Probes, Faults];
         string[] sentTo = party switch

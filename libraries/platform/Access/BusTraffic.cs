@@ -13,6 +13,9 @@ public static class BusTraffic
 {
     private const string Namespace = "Quorate.Contracts.V1";
 
+    /// <summary>The users of people and their programs.</summary>
+    internal static readonly ImmutableSortedSet<BusParty> People = [Operator, Observer, Responder];
+
     /// <summary>Every message of the contracts that has a route, by name.</summary>
     public static IReadOnlyList<BusRoute> Routes { get; } = [.. Messages().Select(RouteOf).OfType<BusRoute>()];
 
@@ -32,7 +35,7 @@ public static class BusTraffic
     public static BusRoute? RouteOf(Type message) => message.Name switch
     {
         // Questions are the only thing that an observer may publish.
-        var name when typeof(IQuery).IsAssignableFrom(message) => Published(name, [Operator, Observer], [Scheduler]),
+        var name when typeof(IQuery).IsAssignableFrom(message) => Published(name, People, [Scheduler]),
         nameof(ApplyConfiguration) or nameof(StartRoll) or nameof(ResumeRoll) or nameof(CancelRoll) =>
             Published(message.Name, [Scheduler, Operator], [Scheduler]),
         nameof(DrainNode) => Published(nameof(DrainNode), [Scheduler, Operator], [Quorum, Scheduler]),
@@ -68,7 +71,7 @@ public static class BusTraffic
         nameof(NotifyInstance) or nameof(InstanceNotified) => new BusRoute(message.Name, [Executor], [Executor], IsSent: true),
         nameof(HeartbeatAnswer) => new BusRoute(nameof(HeartbeatAnswer), [Quorum], [Executor], IsSent: true),
         // Answers to questions go to the queue that the asker named.
-        nameof(ServiceHistory) or nameof(NotFound) => new BusRoute(message.Name, [Scheduler], [Operator, Observer], IsSent: true),
+        nameof(ServiceHistory) or nameof(NotFound) => new BusRoute(message.Name, [Scheduler], People, IsSent: true),
         nameof(RmtabChanged) => Event(nameof(RmtabChanged), [Rmtab], [Rmtab]),
         nameof(RequestRmtab) => Published(nameof(RequestRmtab), [Rmtab], [Rmtab]),
         nameof(SyncRmtab) => new BusRoute(nameof(SyncRmtab), [Executor], [Rmtab], IsSent: true),
@@ -83,7 +86,7 @@ public static class BusTraffic
     private static BusRoute Published(string name, ImmutableSortedSet<BusParty> senders, ImmutableSortedSet<BusParty> receivers) =>
         new(name, senders, receivers);
 
-    /// <summary>What operators and observers may hear as well.</summary>
+    /// <summary>What people and their programs may hear as well.</summary>
     private static BusRoute Event(string name, ImmutableSortedSet<BusParty> senders, ImmutableSortedSet<BusParty> receivers) =>
-        new(name, senders, receivers.Union([Operator, Observer]));
+        new(name, senders, receivers.Union(People));
 }

@@ -45,8 +45,11 @@ public sealed class QuorateOptions
     /// <summary>A PEM file with the HTTPS certificate and its key, reloaded when it changes; empty leaves that to Kestrel.</summary>
     public string CertificateFile { get; set; } = "";
 
-    /// <summary>Quorum and scheduler: path of the file that says whose tokens count; empty leaves the API open to everybody who reaches it.</summary>
+    /// <summary>Quorum and scheduler: path of the file that says whose tokens count; without it, everybody may read.</summary>
     public string TokensFile { get; set; } = "";
+
+    /// <summary>Scheduler: without a <see cref="TokensFile"/>, take commands from other machines too.</summary>
+    public bool TrustsNetwork { get; set; }
 
     /// <summary>Executor and quorum: path of a file that holds its token for the quorum replicas; empty where those ask for none.</summary>
     public string TokenFile { get; set; } = "";

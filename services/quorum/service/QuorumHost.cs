@@ -164,7 +164,7 @@ public static class QuorumHost
     public static void Map(WebApplication app)
     {
         ApiAccess.Use(app);
-        app.MapQuorateMetrics();
+        app.MapQuorateMetrics().RequireAuthorization(ApiRole.Metrics);
         app.MapQuorateHealth(static services =>
             services.GetRequiredService<ReplicaView>().Membership is null ? "the membership was not read yet" : null);
         app.MapPost("/heartbeats", static async (NodeHeartbeat heartbeat, FailsafeResponder responder, CancellationToken cancellation) =>

@@ -56,7 +56,7 @@ public sealed class ApiClient(HttpContext viewer, RequestDelegate pipeline)
         {
             RequestServices = scope.ServiceProvider,
             RequestAborted = viewer.RequestAborted,
-            Connection = { LocalIpAddress = viewer.Connection.LocalIpAddress },
+            Connection = { LocalIpAddress = viewer.Connection.LocalIpAddress, RemoteIpAddress = viewer.Connection.RemoteIpAddress },
             Request =
             {
                 Method = method,

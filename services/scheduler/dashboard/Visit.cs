@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.Views;
 using Quorate.Scheduler.Dashboard.Advice;
 
@@ -18,12 +19,16 @@ public sealed record Visit(ApiClient Api, IQueryCollection Query, CallerView Cal
 
     internal bool HasDatabase => Cluster.ControlPlane?.Database.State != ComponentState.Unreachable;
 
-    /// <summary>Why the viewer cannot send commands; null if that is possible.</summary>
-    internal string? Obstacle => !IsOperator ? "Requires an operator token" : !HasDatabase ? "Requires the database" : null;
+    internal bool IsObserver => Caller.Role == "observer";
 
     internal TextScanner Scanner => field ??= new(Cluster);
 
     internal ServiceName? Service => Text("service") is { } name ? ServiceName.Parse(name) : null;
+
+    /// <summary>What is not in the catalogue, such as the replay of a message, is for operators.</summary>
+    internal bool MayGive(string command, ServiceName? service) =>
+        CommandCatalogue.Find(command == Commands.DrainRestarting ? OrderName.Drain : command) is { } described
+            ? CommandAccess.RefusalOf(Caller, described, service) is null : IsOperator;
 
     internal string? Text(string parameter) => Query[parameter].ToString() is { Length: > 0 } value ? value : null;
 

@@ -64,6 +64,7 @@ public static class SchedulerHost
         services.AddSingleton(provider => SchedulerTiming.From(options, file, provider.GetRequiredService<ConfigurationHolder>()));
         services.ConfigureHttpJsonOptions(json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.CamelCase);
         ApiAccess.Add(services, options);
+        services.AddRateLimiter(ReaderLimits.Configure);
         services.AddSingleton<IStartupFilter, DashboardRoutes>();
         // Most generators of clients cannot read the framework's default, OpenAPI 3.2.
         services.AddOpenApi(static openApi =>
@@ -77,6 +78,7 @@ public static class SchedulerHost
         HealthApi.AddServices(services);
         AddQueues(services);
         RollApi.AddServices(services);
+        ResponderQueue.Add(services);
         services.AddQuorateBus(options, "scheduler", bus);
         services.AddQuorateParkedMessages(
             "scheduler", static (provider, token) => QueuesApi.NamesAsync(provider.GetRequiredService<UnitOfWorkFactory>(), token));
@@ -102,9 +104,10 @@ public static class SchedulerHost
     public static void Map(WebApplication app)
     {
         ApiAccess.Use(app);
+        app.UseRateLimiter();
         SchedulerApi.Map(app);
         app.MapOpenApi();
-        app.MapQuorateMetrics();
+        app.MapQuorateMetrics().RequireAuthorization(ApiRole.Metrics);
         app.MapQuorateHealth(services =>
             services.GetRequiredService<ConfigurationHolder>().IsLoaded ? null : "the configuration is not loaded yet");
     }

@@ -14,7 +14,7 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
 {
     private const string VirtualHost = "matrix";
 
-    public static TheoryData<string> Users => ["quorum", "scheduler", "executor.n1", "rmtab", "operator", "observer"];
+    public static TheoryData<string> Users => ["quorum", "scheduler", "executor.n1", "rmtab", "operator", "responder", "observer"];
 
     [Fact]
     public void Both_ways_of_importing_end_well_and_tell_no_password()
@@ -34,7 +34,8 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
         string[] files = [.. Directory.GetFiles(broker.Secrets).Order(StringComparer.Ordinal)];
 
         Assert.Equal(
-            ["executor.n1", "executor.n2.b", "observer", "operator", "quorum", "rmtab", "scheduler"], files.Select(file => Path.GetFileName(file)));
+            ["executor.n1", "executor.n2.b", "observer", "operator", "quorum", "responder", "rmtab", "scheduler"],
+            files.Select(file => Path.GetFileName(file)));
         Assert.All(files, file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, new FileInfo(file).UnixFileMode));
         Assert.All(Passwords(), password => Assert.Equal(43, password.Length));
         Assert.Equal(files.Length, Passwords().Distinct().Count());
@@ -78,6 +79,7 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
     /// <summary>The permission to declare an exchange is also the permission to delete it.</summary>
     [Theory]
     [InlineData("operator")]
+    [InlineData("responder")]
     [InlineData("observer")]
     public async Task A_person_declares_only_the_exchanges_of_its_requests(string user)
     {
@@ -94,6 +96,8 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
     [Theory]
     [InlineData("operator", "scheduler.v1")]
     [InlineData("observer", "scheduler.v1")]
+    [InlineData("observer", "scheduler.responders.v1")]
+    [InlineData("responder", "scheduler.v1")]
     [InlineData("operator", "observer.somebody")]
     [InlineData("executor.n1", "executor.n2.b.0123456789abcdef0123456789abcdef")]
     [InlineData("executor.n1", "scheduler.v1")]
@@ -172,7 +176,7 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
 
         Assert.Equal(0, end.Code);
         Assert.Contains("\"password_hash\"", end.Output, StringComparison.Ordinal);
-        Assert.Equal(7, end.Output.Split("\"hashing_algorithm\"").Length - 1);
+        Assert.Equal(8, end.Output.Split("\"hashing_algorithm\"").Length - 1);
         Assert.All(Passwords(), password => Assert.DoesNotContain(password, end.Output + end.Error, StringComparison.Ordinal));
     }
 

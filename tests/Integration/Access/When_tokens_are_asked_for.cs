@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
+using Quorate.Scheduler.Service.Api;
 using Quorate.Tests.Integration.Cli;
 
 namespace Quorate.Tests.Integration.Access;
@@ -11,15 +12,29 @@ namespace Quorate.Tests.Integration.Access;
 [Trait("Level", "2")]
 public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixture<ApisUnderTokens>
 {
-    /// <summary>What everybody may ask: orchestrators, balancers and collectors of metrics come without a token.</summary>
-    private static readonly string[] Open = ["/health/live", "/health/ready", "/metrics", "/api/services/nobody/health"];
+    /// <summary>What everybody may ask: orchestrators and balancers come without a token.</summary>
+    private static readonly string[] Open = ["/health/live", "/health/ready", "/api/services/nobody/health"];
 
-    /// <summary>What is looked at, and holds more than an observer may know.</summary>
-    private static readonly string[] LookedAtByOperators =
-        ["/api/config", "/api/queues/nobody", "/api/tokens", "/api/fence-agents", "/api/alerts"];
-
-    /// <summary>What is posted for its body alone, and changes nothing.</summary>
-    private const string AskedByObservers = "/api/simulate";
+    /// <summary>The weakest role for each route that needs a token. A new route fails the test until it is listed.</summary>
+    private static readonly Dictionary<string, string> Rules = new (string Role, string Method, string Paths)[]
+    {
+        (ApiRole.Node, "GET", "/silence /ended /connections"),
+        (ApiRole.Node, "POST", "/heartbeats /ended"),
+        (ApiRole.Metrics, "GET", "/metrics"),
+        (ApiRole.Observer, "GET", "/openapi/v1.json cluster status nodes nodes/*/readiness services services/* services/*/history "
+            + "services/*/why services/*/resources services/*/logs findings doctor differences standbys operations operations/* preview "
+            + "timeline whoami fencing roll roll/plan availability attributes config/history config/rollout agents messages events "
+            + "queues arbiter"),
+        (ApiRole.Observer, "POST", "simulate"),
+        (ApiRole.Responder, "POST", "services/*/no-command nodes/*/drain nodes/*/undrain"),
+        (ApiRole.Operator, "GET", "config queues/* tokens fence-agents alerts"),
+        (ApiRole.Operator, "POST", "config config/apply config/preview nodes/*/fence nodes/*/acknowledge-fence maintenance/neither "
+            + "lock/neither roll roll/resume roll/cancel arbiter/accept queues/replay queues/*/replay queues/*/drop tokens/*/add "
+            + "tokens/*/expire tokens/*/revoke alerts/*/add alerts/*/test alerts/*/remove"),
+        (ApiRole.Operator, "PUT", "nodes/*/attributes/*"),
+        (ApiRole.Operator, "DELETE", "nodes/*/attributes/*"),
+    }.SelectMany(rule => rule.Paths.Replace("*", "nobody", StringComparison.Ordinal).Split(' ')
+        .Select(path => ($"{rule.Method} {(path[0] == '/' ? "" : "/api/")}{path}", rule.Role))).ToDictionary();
 
     public static TheoryData<string> Hosts => ["scheduler", "quorum"];
 
@@ -50,7 +65,10 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
                 using HttpResponseMessage response = await apis.AskAsync(host, method, path, apis.TokenOf(role));
 
                 Assert.NotEqual(HttpStatusCode.Unauthorized, response.StatusCode);
-                Assert.True(MayDo(role, method, path) == (response.StatusCode != HttpStatusCode.Forbidden), $"{role}: {method} {path}: {response.StatusCode}");
+                Assert.True(Rules.TryGetValue($"{method} {path}", out string? needed), $"{method} {path} has no rule");
+                Assert.True(
+                    MayDo(host, role, needed) == (response.StatusCode != HttpStatusCode.Forbidden),
+                    $"{role}: {method} {path}: {response.StatusCode}");
             }
         }
     }
@@ -105,7 +123,7 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
 
         (status, detail) = await ProblemAsync("POST", "/api/services/web/enable", apis.TokenOf(ApiRole.Observer));
         Assert.Equal(HttpStatusCode.Forbidden, status);
-        Assert.Contains("takes a token of role operator; the one of observers-name has role observer", detail, StringComparison.Ordinal);
+        Assert.Contains("takes a token of role responder; the one of observers-name has role observer", detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -139,10 +157,48 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
         Assert.Equal([1, 1, 0, 0, 1, 1, 1], (int[])[bare.Code, wrong.Code, typed.Code, named.Code, refused.Code, absent.Code, face.Code]);
         Assert.Contains("asks for a token and none was given: set QUORATE_TOKEN or QUORATE_TOKEN_FILE, or add --token-file FILE", bare.Error, StringComparison.Ordinal);
         Assert.Contains("rejected the token", wrong.Error, StringComparison.Ordinal);
-        Assert.Contains("takes a token of role operator", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("takes a token of role responder", refused.Error, StringComparison.Ordinal);
         Assert.Contains("observers-token-not cannot be read", absent.Error, StringComparison.Ordinal);
         Assert.Contains("asks for a token", face.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("nonsense", wrong.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_history_names_the_login_behind_sudo_as_reported()
+    {
+        (string, string) token = ("QUORATE_TOKEN", apis.TokenOf(ApiRole.Operator));
+        await QuorateAsync([token, ("SUDO_USER", "jörg")], "token", "add", "by-sudo", "--role", "observer");
+        await QuorateAsync([token, ("SUDO_USER", "x)\nby root")], "token", "add", "by-forger", "--role", "observer");
+
+        using HttpResponseMessage listed = await apis.AskAsync("scheduler", "GET", "/api/operations", apis.TokenOf(ApiRole.Observer));
+        OperationView[] operations = (await listed.Content.ReadFromJsonAsync<OperationView[]>())!;
+        Assert.Equal(
+            [("operators-name", null), ("operators-name", "jörg")],
+            operations.Where(one => one.Reasons[0].Contains("by-", StringComparison.Ordinal))
+                .Select(one => (one.Author, one.ReportedLogin)));
+        Assert.Contains("by operators-name (reported: jörg)", (await QuorateAsync([token], "operations")).Output, StringComparison.Ordinal);
+        Assert.Contains("by operators-name (reported: jörg)", (await QuorateAsync([token], "events")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_reader_that_opens_every_stream_leaves_some_to_the_others()
+    {
+        List<HttpResponseMessage> streams = [];
+        using HttpClient http = new() { BaseAddress = apis.AddressOf("scheduler") };
+        foreach (string role in Enumerable.Repeat(ApiRole.Observer, ReaderLimits.StreamsMax + 1).Append(ApiRole.Responder))
+        {
+            using HttpRequestMessage request = new(HttpMethod.Get, "/api/events");
+            request.Headers.Authorization = new("Bearer", apis.TokenOf(role));
+            request.Headers.Accept.ParseAdd("text/event-stream");
+            streams.Add(await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead));
+        }
+
+        using HttpResponseMessage query = await apis.AskAsync("scheduler", "GET", "/api/cluster", apis.TokenOf(ApiRole.Observer));
+        streams.ForEach(stream => stream.Dispose());
+
+        Assert.Equal(
+            [HttpStatusCode.OK, HttpStatusCode.TooManyRequests, HttpStatusCode.OK, HttpStatusCode.OK],
+            streams[^3..].Append(query).Select(response => response.StatusCode));
     }
 
     [Fact]
@@ -179,10 +235,11 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
         }
     }
 
-    private static bool MayDo(string role, string method, string path) =>
-        path is "/heartbeats" or "/silence" or "/ended" or "/connections"
-        ? role == ApiRole.Node
-        : role == ApiRole.Operator || (role == ApiRole.Observer && (method == "GET" || path == AskedByObservers) && !LookedAtByOperators.Contains(path));
+    private static bool MayDo(string host, string role, string needed)
+    {
+        string[] ladder = [ApiRole.Metrics, ApiRole.Observer, ApiRole.Responder, ApiRole.Operator];
+        return role == needed || (host == "scheduler" && needed != ApiRole.Node && ladder.IndexOf(role) > ladder.IndexOf(needed));
+    }
 
     private Task<CommandEnd> QuorateAsync((string Name, string Value)[] environment, params string[] words)
     {

@@ -178,10 +178,14 @@ public sealed class When_messages_are_parked_on_real_engines(RealEngines servers
         await Eventually.HoldsAsync("the nodes' queues are listed", async () => (await QueuesAsync()).Queues.Any(queue => queue.Name == "executor.n3.c1"));
 
         QueuesView view = await QueuesAsync();
-        string[] own = ["scheduler outbox", "scheduler.v1", "scheduler.hints.v1", "scheduler.queries.v1", "scheduler.maintenance.v1"];
+        string[] own =
+        [
+            "scheduler outbox", "scheduler.v1", "scheduler.hints.v1", "scheduler.queries.v1", "scheduler.maintenance.v1",
+            "scheduler.responders.v1",
+        ];
         Assert.Equal([.. own, "executor.n1.a1", "executor.n2.b1", "executor.n3.c1"], view.Queues.Select(queue => queue.Name));
-        Assert.All(view.Queues.Skip(1).Take(4), queue => Assert.Equal((1L, 0L), (queue.Consumers, queue.Parked)));
-        Assert.All(view.Queues.Skip(5), queue => Assert.Equal((null, null, 0L, "only its node may count it"), (queue.Ready, queue.Consumers, queue.Parked, queue.Note)));
+        Assert.All(view.Queues.Skip(1).Take(5), queue => Assert.Equal((1L, 0L), (queue.Consumers, queue.Parked)));
+        Assert.All(view.Queues.Skip(6), queue => Assert.Equal((null, null, 0L, "only its node may count it"), (queue.Ready, queue.Consumers, queue.Parked, queue.Note)));
     }
 
     /// <summary>A node has one where services export file systems.</summary>

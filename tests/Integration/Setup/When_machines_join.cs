@@ -101,6 +101,17 @@ public sealed class When_machines_join
     }
 
     [Fact]
+    public void The_scrape_job_names_every_server_and_has_a_token_for_metrics_only()
+    {
+        ClusterRecord cluster = Cluster("a", "b", "c", "d");
+
+        string job = ScrapeJob.Of(cluster);
+
+        Assert.Contains("""["a:8080", "b:8080", "c:8080", "a:8081", "b:8081", "c:8081"]""", job, StringComparison.Ordinal);
+        Assert.Equal(ApiRole.Metrics, TokenTable.Parse(Tokens(cluster, ""), "tokens").Find(job.Split("credentials: \"")[1][..64])?.Role);
+    }
+
+    [Fact]
     public void A_token_works_only_unchanged_in_its_cluster_until_it_expires()
     {
         ClusterRecord cluster = Cluster("a");

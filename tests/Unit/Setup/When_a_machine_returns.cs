@@ -130,7 +130,8 @@ public sealed class When_a_machine_returns
         ];
 
         Assert.Equivalent(
-            new[] { Three.Get("a").OperatorToken(), Three.Secrets!.For("broker Operator"), Three.Secrets.For("broker Observer") },
+            new[] { "Operator", "Responder", "Observer" }.Select(user => Three.Secrets!.For($"broker {user}"))
+                .Append(Three.Get("a").OperatorToken()),
             Credentials(Three).Intersect(Credentials(Restored)), strict: true);
     }
 

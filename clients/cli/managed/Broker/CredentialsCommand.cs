@@ -13,8 +13,11 @@ internal static class CredentialsCommand
 {
     public static Command Create()
     {
-        Argument<string> role = new("ROLE") { Description = "An observer may query and receive events. An operator may also command." };
-        role.AcceptOnlyFromAmong(ApiRole.Operator, ApiRole.Observer);
+        Argument<string> role = new("ROLE")
+        {
+            Description = "An observer may query and receive events. An operator may also command, and a responder with an API token.",
+        };
+        role.AcceptOnlyFromAmong([.. ApiRole.OfPeople]);
         Option<bool> json = new("--json") { Description = "Print a credentials file, which also has the certificate authority." };
         Command command = new("credentials", "Print a client's URL for each broker, with the password. Run it on a server.") { role, json };
         command.SetAction((parsed, cancellation) => SetupCommand.ReportAsync(() => Console.Out.WriteLineAsync(

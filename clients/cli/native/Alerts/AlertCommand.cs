@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
+using Quorate.Cli.Files;
 using Quorate.Contracts.Views;
 using Quorate.Model;
 
@@ -10,8 +11,6 @@ namespace Quorate.Cli.Alerts;
 /// <summary><c>quorate alert add|list|test|remove</c>.</summary>
 internal static class AlertCommand
 {
-    private const int SecretLengthMax = 4_096;
-
     private static readonly Argument<string> Name = new("NAME") { Description = "The target's name." };
 
     public static Command Create() => new("alert", "Manage who is told of problems.")
@@ -27,7 +26,7 @@ internal static class AlertCommand
         Option<string?> mail = Text("--mail", "ADDRESSES", "Send mail to these recipients, separated by commas.");
         Option<string?> smtp = Text("--smtp", "URL", "The mail server: smtp://[USER@]HOST[:PORT] or smtps://... Default: localhost.");
         Option<string?> from = Text("--from", "ADDRESS", "The sender of the mail.");
-        Option<string?> webhook = Text("--webhook", "URL", "Post each alert as JSON.");
+        Option<string?> webhook = Text("--webhook", "URL|/FILE|-", "Post each alert as JSON. Give a secret URL in a file or as input.");
         Option<string?> manager = Text("--alertmanager", "URL", "Send the alerts to an Alertmanager.");
         Option<string?> script = Text("--script", "PATH", "Run this program on a scheduler's machine.");
         Option<string?> secret = Text("--secret-file", "FILE", "The mail server's password, or a bearer token; - for standard input.");
@@ -41,21 +40,16 @@ internal static class AlertCommand
             parsed => new()
             {
                 Mail = parsed.GetValue(mail), Smtp = parsed.GetValue(smtp), From = parsed.GetValue(from),
-                Webhook = parsed.GetValue(webhook), Alertmanager = parsed.GetValue(manager), Script = parsed.GetValue(script),
-                Secret = parsed.GetValue(secret) is { } file ? ReadSecret(file) : null,
+                Webhook = parsed.GetValue(webhook) is (['/', ..] or "-") and var source
+                    ? SecretInput.Read("the URL", source) : parsed.GetValue(webhook),
+                Alertmanager = parsed.GetValue(manager), Script = parsed.GetValue(script),
+                Secret = parsed.GetValue(secret) is { } file ? SecretInput.Read("the secret", file) : null,
                 Severity = parsed.GetValue(severity), Kinds = parsed.GetValue(kinds),
             });
     }
 
     private static Option<string?> Text(string name, string value, string description) =>
         new(name) { HelpName = value, Description = description };
-
-    private static string ReadSecret(string file)
-    {
-        using TextReader reader = file == "-" ? new StreamReader(Console.OpenStandardInput()) : new StreamReader(file);
-        char[] text = new char[SecretLengthMax];
-        return new string(text, 0, reader.ReadBlock(text)).TrimEnd('\r', '\n');
-    }
 
     private static Command Define(Command command, Func<ParseResult, AlertTargetRequest>? request = null)
     {
@@ -69,9 +63,9 @@ internal static class AlertCommand
                 body = command.Arguments.Count == 0 ? null : request is null ? "{}"u8.ToArray()
                     : JsonSerializer.SerializeToUtf8Bytes(request(parsed), ApiJson.Default.AlertTargetRequest);
             }
-            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+            catch (InvalidDataException failure)
             {
-                Console.Error.WriteLine(PlainText.Line($"quorate: cannot read the secret: {failure.Message}"));
+                Console.Error.WriteLine(PlainText.Line($"quorate: {failure.Message}"));
                 return ExitCode.Usage;
             }
 

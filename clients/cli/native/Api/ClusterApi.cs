@@ -37,6 +37,7 @@ internal sealed class ClusterApi : IDisposable
         {
             Handler = handler,
             Token = token,
+            Login = Environment.GetEnvironmentVariable("SUDO_USER"),
             RequestTimeout = AnswerTimeout,
             RetryTimeout = TimeSpan.Zero,
             OnRetry = static failure => Console.Error.WriteLine($"quorate: {failure.Message}; retrying"),

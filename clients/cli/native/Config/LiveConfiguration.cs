@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
+using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Config;
@@ -53,7 +54,8 @@ internal static class LiveConfiguration
     /// <summary>One version on one line.</summary>
     public static string Line(ConfigurationView version)
     {
-        string by = version.Author is { } author ? $"applied by {author}, request {version.RequestId}"
+        string by = ReportedLogins.Describe(version.Author, version.ReportedLogin) is { } author
+            ? $"applied by {author}, request {version.RequestId}"
             : version.RequestId.Length > 0 ? $"applied by request {version.RequestId}"
             : "read from the scheduler's file when it started";
         by = version.Summary is { } summary ? $"{summary} - {by}" : by;

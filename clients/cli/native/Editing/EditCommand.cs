@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Quorate.Cli.Api;
+using Quorate.Cli.Files;
 using Quorate.Contracts.Views;
+using Quorate.Model;
 using Quorate.Model.Editing;
 
 namespace Quorate.Cli.Editing;
@@ -11,6 +13,13 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
     private readonly Argument<string[]> _values = new("NAME=VALUE") { Description = "Attributes; see `quorate agents describe TYPE`." };
     private readonly Option<string[]> _unset = new("--unset") { Description = "Remove an attribute. Can be repeated.", HelpName = "NAME" };
 
+    private readonly Option<string[]> _secrets = new("--secret")
+    {
+        Description = "Set an attribute from a file, or else from a prompt or one line of standard input. Can be repeated.",
+        HelpName = "NAME[=FILE]",
+    };
+
+    private Assignment[] _secretValues = [];
     private Option<bool>? _yes;
 
     /// <summary>Runs after an edit of the text has been applied. The session has the text from before it.</summary>
@@ -21,6 +30,7 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
     {
         _values.Description = help ?? _values.Description;
         Add(_values);
+        Add(_secrets);
         if (canUnset)
         {
             Add(_unset);
@@ -53,6 +63,7 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
             EditResult result = edit(parsed, session.Text,
             [
                 .. words.Select(word => word.Split('=', 2)).Select(pair => new Assignment(pair[0], pair[1])),
+                .. _secretValues,
                 .. unset.Select(attribute => new Assignment(attribute, null)),
             ]);
             int code = result.Refusal is { } refusal ? session.Refuse(refusal) : await session.SubmitAsync(result.Text, cancellation);
@@ -75,6 +86,17 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
         Array.ForEach<Option>([dryRun, force, version, json], Add);
         SetAction(async (parsed, cancellation) =>
         {
+            try
+            {
+                // Before the configuration is read, because a prompt can wait for long.
+                _secretValues = [.. (parsed.GetValue(_secrets) ?? []).Select(ReadSecret)];
+            }
+            catch (InvalidDataException failure)
+            {
+                Console.Error.WriteLine(PlainText.Line($"quorate: {failure.Message}"));
+                return ExitCode.Usage;
+            }
+
             using ClusterApi api = ClusterApi.FromEnvironment();
             ConfigurationView active = await api.GetConfigurationAsync(version: null, cancellation)
                 ?? throw new NoAnswerException("the scheduler returned no configuration; check QUORATE_API");
@@ -91,4 +113,11 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
         });
         return this;
     }
+
+    private static Assignment ReadSecret(string word) => word.Split('=', 2) switch
+    {
+        [[_, ..] attribute] => new(attribute, SecretInput.Read(attribute, SecretInput.StandardInput)),
+        [[_, ..] attribute, var file] => new(attribute, SecretInput.Read(attribute, file)),
+        _ => throw new InvalidDataException("--secret takes NAME or NAME=FILE"),
+    };
 }

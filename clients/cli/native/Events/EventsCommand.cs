@@ -41,7 +41,7 @@ internal static class EventsCommand
     /// <summary>One event for a person: when, what kind, what.</summary>
     public static string Line(EventView told) => string.Create(
         CultureInfo.InvariantCulture, $"{told.At.ToLocalTime():yyyy-MM-dd HH:mm:ss}  {told.Kind,-10}  {PlainText.Line(told.Text)}")
-        + (told.Author is { } author ? $"  by {author}" : "");
+        + (ReportedLogins.Describe(told.Author, told.ReportedLogin) is { } author ? $"  by {author}" : "");
 
     private static async Task<int> ListAsync(ClusterApi api, ServiceName? service, int last, Func<EventView, string> line, CancellationToken cancellation)
     {

@@ -1,8 +1,8 @@
 using System.Globalization;
-
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Model;
+
 
 namespace Quorate.Cli.Operations;
 
@@ -29,7 +29,7 @@ internal static class OperationsText
     private static string Line(OperationView operation)
     {
         string took = operation.AnsweredAt is { } answered ? string.Create(CultureInfo.InvariantCulture, $" ({(answered - operation.RequestedAt).TotalSeconds:0.0} s)") : "";
-        string by = operation.Author is { } author ? $"  by {author}" : "";
+        string by = ReportedLogins.Describe(operation.Author, operation.ReportedLogin) is { } author ? $"  by {author}" : "";
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{operation.RequestedAt.ToLocalTime():yyyy-MM-dd HH:mm:ss}  {What(operation)}: {Result(operation)}{took}{by}  ")

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
+using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Model;
 
@@ -40,7 +41,8 @@ internal static class RollText
     private static IEnumerable<string> Lines(RollView roll) => roll.StartedAt is not { } began ? ["No roll has been started."] :
     [
         PlainText.Line($"The roll is {roll.State}{(roll.Reason.Length > 0 ? $": {roll.Reason}" : "")}"),
-        $"Started {Terminal.Time(began)}{(roll.Author is { } author ? $" by {PlainText.Line(author)}" : "")}"
+        $"Started {Terminal.Time(began)}"
+            + (ReportedLogins.Describe(roll.Author, roll.ReportedLogin) is { } author ? $" by {PlainText.Line(author)}" : "")
             + (roll.EndedAt is { } ended ? $", ended after {Terminal.Span(ended - began)}" : ""),
         .. roll.Command is { } command ? [$"Command: {PlainText.Line(command)}"] : Array.Empty<string>(),
         "",

@@ -5,6 +5,7 @@ using Quorate.Cli.Commands;
 using Quorate.Cli.Display;
 using Quorate.Client.Http;
 using Quorate.Contracts.Views;
+using Quorate.Hosting.Access;
 
 namespace Quorate.Cli.Tokens;
 
@@ -15,11 +16,20 @@ internal static class ClusterTokenCommands
 
     public static Command Add()
     {
-        Option<string> role = new("--role") { Description = "The token's role.", HelpName = "operator|observer", Required = true };
+        Option<string> role = new("--role")
+        {
+            Description = "An observer reads. A responder also starts, stops, moves, freezes and drains. An operator may do everything.",
+            HelpName = string.Join('|', ApiRole.OfPeople), Required = true,
+        };
+        Option<string[]> services = new("--service") { Description = "Limit a responder to it. Can be repeated.", HelpName = "SERVICE" };
         Option<int?> life = DurationOption.Create("--for", "How long it is valid, such as 90d. Default: no limit.");
         return Define(
-            new("add", "Create a token for all schedulers, and print it once.") { Name, role, life },
-            parsed => [("role", parsed.GetValue(role)), ("seconds", parsed.GetValue(life))]);
+            new("add", "Create a token for all schedulers, and print it once.") { Name, role, services, life },
+            parsed =>
+            [
+                ("role", parsed.GetValue(role)), ("seconds", parsed.GetValue(life)),
+                .. (parsed.GetValue(services) ?? []).Select(service => ("service", (object?)service)),
+            ]);
     }
 
     public static Command List() => Define(new("list", "List the tokens."), _ => []);
@@ -59,7 +69,8 @@ internal static class ClusterTokenCommands
 
     private static string[] Row(TokenView token) =>
     [
-        token.Name, token.Role, token.Source, token.IsValid ? "valid" : token.ExpiresAt is null ? "revoked" : "expired",
+        token.Name, token.Role + (token.Services is { } own ? $" of {string.Join(", ", own)}" : ""), token.Source,
+        token.IsValid ? "valid" : token.ExpiresAt is null ? "revoked" : "expired",
         token.ExpiresAt is { } end ? $"{end:u}" : "-",
     ];
 }

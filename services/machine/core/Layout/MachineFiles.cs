@@ -127,7 +127,7 @@ internal static class MachineFiles
         {
             new AccessToken(ApiRole.Node, member.Name, AccessToken.HashOf(member.NodeToken())).Line,
             new AccessToken(ApiRole.Operator, $"root@{member.Name}", AccessToken.HashOf(member.OperatorToken())).Line,
-        })];
+        }), new AccessToken(ApiRole.Metrics, "prometheus", AccessToken.HashOf(ScrapeJob.TokenOf(cluster))).Line];
         IEnumerable<string> added = lines.TakeWhile(line => line != TokensBegin).Concat(lines.SkipWhile(line => line != TokensEnd));
         return string.Join('\n', [TokensBegin, .. generated, TokensEnd, .. added.Except([TokensEnd, .. generated]), ""]);
     }

@@ -3,6 +3,7 @@ using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Core.Returning;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Broker;
+using Quorate.Machine.Service.Engines.Database;
 using Quorate.Machine.Service.Returning;
 
 namespace Quorate.Machine.Service.Joining;
@@ -117,6 +118,15 @@ internal static class MachineRefresh
         if (cluster.RunsBroker(state.Node))
         {
             await OperatorDefinitions.SaveAsync(machine);
+        }
+
+        try
+        {
+            await (cluster.RunsDatabase(state.Node) ? ReaderLocks.ReserveAsync(machine) : Task.CompletedTask);
+        }
+        catch (Exception failure) when (Failure.IsExpected(failure))
+        {
+            // A refresh must work while this server's database is down, and runs again within an hour.
         }
     }
 }

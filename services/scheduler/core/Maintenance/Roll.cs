@@ -19,6 +19,8 @@ internal sealed record Roll
 
     public string? Author { get; init; }
 
+    public string? ReportedLogin { get; init; }
+
     public required DateTimeOffset StartedAt { get; init; }
 
     public DateTimeOffset? EndedAt { get; init; }

@@ -63,7 +63,7 @@ internal static class CommandForms
         .. Pages(_ => "#/alerts", "alert add", "alert list", "alert test", "alert remove"),
         Page("availability SERVICE", OfService("availability")),
         .. Pages(_ => "#/tokens", "token add", "token list", "token expire", "token revoke"),
-        .. Shell(OnServer, "backup", "restore", "rotate"),
+        .. Shell(OnServer, "backup", "restore", "rotate", "scrape-config"),
 
         .. Shell(
             OnServer, "token new", "certificates renew", "database upgrade", "node token", "node remove", "node pair", "broker separate",

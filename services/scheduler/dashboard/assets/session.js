@@ -20,7 +20,7 @@ on("submit", "#sign-in", async () => {
         await request("api/whoami", { signal: AbortSignal.timeout(SIGN_IN_TIMEOUT_MS), token });
     } catch (error) {
         find("#sign-in-result", HTMLOutputElement).value =
-            isRejection(error) ? "This is not a valid operator or observer token." : describe(error);
+            isRejection(error) ? "This is not a valid token of an operator, responder or observer." : describe(error);
         field.select();
         return;
     }

@@ -28,7 +28,8 @@ async function change(name, command) {
 
 on("submit", "#token-form", async () => {
     const [days, output] = [find("#token-days", HTMLInputElement).value, find("#token-secret", HTMLOutputElement)];
-    const command = `add?role=${find("#token-role", HTMLSelectElement).value}${days && `&${lifetime(days)}`}`;
+    const limit = [...find("#token-services", HTMLSelectElement).selectedOptions].map(one => `&service=${encodeURIComponent(one.value)}`);
+    const command = `add?role=${find("#token-role", HTMLSelectElement).value}${days && `&${lifetime(days)}`}${limit.join("")}`;
     const name = find("#token-name", HTMLInputElement).value.trim();
     const added = await change(name, command);
     output.value = added instanceof Object && "token" in added ? `The token ${name} is shown only once: ${String(added.token)}` : "";

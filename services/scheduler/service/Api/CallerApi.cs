@@ -1,17 +1,18 @@
 using System.Security.Claims;
-using Quorate.Contracts.Views;
+using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Hosting.Access;
 
 namespace Quorate.Scheduler.Service.Api;
 
-/// <summary><c>GET /api/whoami</c>.</summary>
+/// <summary><c>GET /api/whoami</c>, and the permission for the routes that responders may use.</summary>
 internal static class CallerApi
 {
-    public static void Map(RouteGroupBuilder api) => api.MapGet("/whoami", Get).WithSummary("The name and role of the caller's token.");
+    public static void Map(RouteGroupBuilder api) =>
+        api.MapGet("/whoami", (ClaimsPrincipal user) => Callers.Of(user)).WithSummary("The name and role of the caller's token.");
 
-    private static CallerView Get(ClaimsPrincipal user) => new()
-    {
-        Name = user.Identity?.Name is { Length: > 0 } name ? name : null,
-        Role = user.IsInRole(ApiRole.Operator) ? ApiRole.Operator : ApiRole.Observer,
-    };
+    /// <summary>The response to a caller who may not give the command; null if it may.</summary>
+    public static IResult? RefusalOf(HttpRequest http, CommandDescription command, ServiceName? service, bool? isForced) =>
+        CommandAccess.RefusalOf(Callers.Of(http.HttpContext.User), command, service, isForced == true) is { } reason
+            ? TypedResults.Problem(reason, statusCode: StatusCodes.Status403Forbidden, title: "not allowed") : null;
 }

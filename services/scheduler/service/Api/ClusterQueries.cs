@@ -116,6 +116,9 @@ internal sealed class ClusterQueries(
     /// <summary>One configured node; null when there is none such.</summary>
     public ClusterNode? FindNode(NodeName name) => configuration.Current.FindNode(name);
 
+    /// <summary>True for a service or a whole clone of the active configuration.</summary>
+    public bool IsConfigured(ServiceName name) => configuration.Current.FindService(name) is not null || MembersOf(name).Length > 0;
+
     /// <summary>A hint to append to the error about an unknown service.</summary>
     public string Suggest(ServiceName typed) =>
         NameSuggestion.Hint(typed.Value, configuration.Current.Services.Select(service => service.Name.Value));

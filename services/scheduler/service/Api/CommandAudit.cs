@@ -19,6 +19,7 @@ internal sealed class CommandAudit(CommandAuthor author, TimeProvider time)
             Operation = id,
             Command = command,
             Author = author.Of(work),
+            ReportedLogin = author.LoginOf(work),
             Result = ResultCode.Success,
             Code = (int)ResultCode.Success,
             Reasons = [reason],

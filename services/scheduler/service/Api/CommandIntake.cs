@@ -86,6 +86,10 @@ internal sealed class CommandIntake(
         }
     }
 
+    /// <summary>Accepts a command in the transaction of its message. Returns the stored row, or null if too many commands wait.</summary>
+    public Task<OperationRow?> AcceptAsync(UnitOfWork work, OperationRow order, CancellationToken ct) =>
+        StoreAsync(work, Stamped(order), mayDecide: false, ct);
+
     private OperationRow Stamped(OperationRow order)
     {
         order.Operation = Guid.NewGuid().ToString("N");
@@ -107,30 +111,31 @@ internal sealed class CommandIntake(
         }
     }
 
-    private Task<OperationRow?> StoreAsync(OperationRow wanted, bool mayDecide, CancellationToken ct) => units.Create().RunAsync(
-        async (work, token) =>
+    private Task<OperationRow?> StoreAsync(OperationRow wanted, bool mayDecide, CancellationToken ct) =>
+        units.Create().RunAsync((work, token) => StoreAsync(work, wanted, mayDecide, token), ct);
+
+    private async Task<OperationRow?> StoreAsync(UnitOfWork work, OperationRow wanted, bool mayDecide, CancellationToken ct)
+    {
+        (wanted.Author, wanted.ReportedLogin) = (author.Of(work), author.LoginOf(work));
+        OperationRow? stored = await AddAsync(work, wanted, ct);
+        if (stored?.Operation != wanted.Operation)
         {
-            wanted.Author = author.Of(work);
-            OperationRow? stored = await AddAsync(work, wanted, token);
-            if (stored?.Operation != wanted.Operation)
-            {
-                return stored;
-            }
-            if (!wanted.IsForQuorum && CloneCommand.Members(configuration.Current, new ServiceName(wanted.Service)).Length > 0)
-            {
-                await clones.BeginAsync(work, stored.RequestId, token);
-            }
-            else
-            {
-                (object message, string orderingKey) = MessageOf(wanted);
-                if (!mayDecide || !await transitions.TryDecideAtOnceAsync(store.Join(work, token), message))
-                {
-                    await work.Outbox.PublishAsync(message, orderingKey);
-                }
-            }
             return stored;
-        },
-        ct);
+        }
+        if (!wanted.IsForQuorum && CloneCommand.Members(configuration.Current, new ServiceName(wanted.Service)).Length > 0)
+        {
+            await clones.BeginAsync(work, stored.RequestId, ct);
+        }
+        else
+        {
+            (object message, string orderingKey) = MessageOf(wanted);
+            if (!mayDecide || !await transitions.TryDecideAtOnceAsync(store.Join(work, ct), message))
+            {
+                await work.Outbox.PublishAsync(message, orderingKey);
+            }
+        }
+        return stored;
+    }
 
     /// <summary>Waits for the answer of a command.</summary>
     /// <param name="requestId">The command.</param>

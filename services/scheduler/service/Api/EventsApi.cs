@@ -18,6 +18,10 @@ internal static class EventsApi
         .WithSummary("Cluster events, oldest first: ?last=N, ?after=ID, ?service=NAME. Accept: text/event-stream streams them; "
             + "Last-Event-ID resumes a stream.");
 
+    /// <summary>Only a reader of the stream sends Last-Event-ID.</summary>
+    public static bool IsStream(HttpRequest http) =>
+        http.Headers.ContainsKey("Last-Event-ID") || http.GetTypedHeaders().Accept.Any(accepted => accepted.MediaType == EventStreamType);
+
     private static async Task<Results<Ok<IReadOnlyList<EventView>>, ServerSentEventsResult<EventView?>, BadRequest<ProblemDetails>, JsonHttpResult<ProblemDetails>>> GetAsync(
         HttpRequest http, EventStream stream, IDatabase database, CancellationToken ct, string? service = null, string? last = null, string? after = null)
     {
@@ -37,9 +41,7 @@ internal static class EventsApi
         }
         ServiceName? about = string.IsNullOrEmpty(service) ? null : ServiceName.Parse(service);
         int rows = (int)Math.Min(wanted, EventStore.PageMax - 1);
-        // Nobody but a reader of the stream sends the header by which it goes on.
-        bool isStream = http.Headers.ContainsKey("Last-Event-ID") || http.GetTypedHeaders().Accept.Any(accepted => accepted.MediaType == EventStreamType);
-        if (!isStream)
+        if (!IsStream(http))
         {
             return TypedResults.Ok(known is { } position
                 ? await EventStore.AfterAsync(database, position, about, ct)

@@ -2,8 +2,10 @@ using System.Data.Common;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Hosting.Access;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Service.Maintenance;
@@ -33,12 +35,13 @@ internal static class NodesApi
         api.MapPost("/nodes/{name}/drain", PostDrainAsync)
             .WithSummary("Move all services off a node, and start none there until it is undrained.")
             .AnswersCommandAbout().HasBody<CommandRequest>("Optional. A guest whose migration fails stays, unless allowsRestart is true.")
-            .Uses(RequestFields.OfCommand("allowsRestart isForced"));
+            .Uses(RequestFields.OfCommand("allowsRestart isForced")).RequireAuthorization(ApiRole.Responder);
         api.MapGet("/nodes/{name}/readiness", GetReadinessAsync)
             .WithSummary("Whether the machine of a node may go down now, and whether it is back with all its engines.");
         api.MapPost("/nodes/{name}/undrain", PostUndrainAsync)
             .WithSummary("Let a drained node run services again.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand());
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand())
+            .RequireAuthorization(ApiRole.Responder);
         api.MapGet("/fencing", GetFencingAsync)
             .WithSummary("Fencing attempts and their results, oldest first; ?node=NAME for one node, ?last=N for the last N.");
     }
@@ -138,6 +141,11 @@ internal static class NodesApi
         if (body is null)
         {
             return ApiInput.BadRequest(fault);
+        }
+        CommandDescription described = CommandCatalogue.All.Single(known => known.Name == command);
+        if (CallerApi.RefusalOf(http, described, service: null, command == OrderName.Undrain ? null : body.IsForced) is { } denied)
+        {
+            return denied;
         }
         if (body.Incarnation is { Length: > 0 } life && !CommandIntake.IsUsable(life))
         {

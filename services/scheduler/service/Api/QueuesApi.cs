@@ -47,7 +47,7 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units, 
         return
         [
             QueueNames.Scheduler, QueueNames.SchedulerHints, QueueNames.SchedulerQueries, QueueNames.SchedulerMaintenance,
-            QueueNames.Quorum, QueueNames.QuorumHints,
+            QueueNames.SchedulerResponders, QueueNames.Quorum, QueueNames.QuorumHints,
             .. nodes.Select(node => QueueNames.Executor(node.Name, node.Incarnation!.Value)), // set: the line above
             // There is one where a node looks after clients of NFS exports; what is not there is not shown.
             .. nodes.Select(node => QueueNames.Rmtab(node.Name)),

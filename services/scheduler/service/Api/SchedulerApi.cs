@@ -5,6 +5,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Hosting.Access;
 using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Health;
@@ -38,7 +39,8 @@ internal static class SchedulerApi
         HealthApi.Map(api);
         api.MapPost("/services/{name}/{command}", PostCommandAsync)
             .WithSummary($"A service command: {string.Join(", ", ServiceCommands.Names)}. ?wait=SECONDS waits for the result.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(ServiceCommands.Fields);
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(ServiceCommands.Fields)
+            .RequireAuthorization(ApiRole.Responder);
         OperationsApi.Map(api);
         SimulateApi.Map(api);
         PreviewApi.Map(api);
@@ -155,6 +157,11 @@ internal static class SchedulerApi
         if (body is null)
         {
             return ApiInput.BadRequest(fault);
+        }
+        bool? isForced = description.Arguments.Contains("isForced") ? body.IsForced : null;
+        if (CallerApi.RefusalOf(http, description, service, isForced) is { } denied)
+        {
+            return denied;
         }
         if (Model.Configuration.ConfigurationLimits.FaultOfName(service.Value) is { } unusable)
         {

@@ -1,8 +1,10 @@
+using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
 using Quorate.Model.Configuration;
+using Quorate.Model.Editing;
 using Quorate.Scheduler.Service.Evaluation;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -12,6 +14,9 @@ internal static class SimulateApi
 {
     private const string BodyExpected = "the body must be a JSON object such as {\"down\": [\"n2\"], \"enable\": [\"web\"], \"disable\": [], \"relocate\": [], "
         + "\"configuration\": \"<cluster ...>\"}; all fields are optional";
+
+    private const string SecretsDiffer = "passwords and the options of fence devices count as changed; only an operator can compare them";
+    private const int SaltDigits = 24;
 
     /// <summary>Names in one list; a cluster has fewer nodes, and whoever asks about more services asks about all.</summary>
     private const int NamesMax = 1000;
@@ -35,8 +40,11 @@ internal static class SimulateApi
         {
             return ApiInput.BadRequest(ConfigurationLimits.TooLarge);
         }
-        (SimulationView? view, string problem, bool isUnknownName) = await simulation.RunAsync(request, ct);
-        return view is not null ? TypedResults.Ok(view)
+        string? given = request.Configuration;
+        string? text = given is null || http.HttpContext.User.IsInRole(ApiRole.Operator) ? given
+            : SecretGuesses.Spoil(given, RandomNumberGenerator.GetString("0123456789", SaltDigits));
+        (SimulationView? view, string problem, bool isUnknownName) = await simulation.RunAsync(request with { Configuration = text }, ct);
+        return view is not null ? TypedResults.Ok(text == given ? view : view with { Warnings = [.. view.Warnings, SecretsDiffer] })
             : isUnknownName ? ApiInput.NotFound("no such name", problem)
             : ApiInput.BadRequest(problem);
     }

@@ -52,6 +52,7 @@ internal sealed class ConfigurationChange(
             Operation = Guid.NewGuid().ToString("N"),
             Command = Command,
             Author = author.Of(work),
+            ReportedLogin = author.LoginOf(work),
             State = OperationRow.Accepted,
             RequestedAt = now.ToUnixTimeMilliseconds(),
         };

@@ -19,6 +19,8 @@ internal sealed class StoredConfiguration
 
     public string? Author { get; set; }
 
+    public string? ReportedLogin { get; set; }
+
     /// <inheritdoc cref="ConfigurationView.Summary"/>
     public string? Summary { get; set; }
 
@@ -36,6 +38,7 @@ internal sealed class StoredConfiguration
         Since = DateTimeOffset.FromUnixTimeMilliseconds(StoredAt),
         RequestId = RequestId,
         Author = Author,
+        ReportedLogin = ReportedLogin,
         Summary = Summary,
         IsInForce = Digest == inForce,
         Text = withText ? Text : null,

@@ -27,7 +27,8 @@ internal sealed class ForeignAnswerConsumer(AnswerWaiters waiters, TimeProvider 
         OperationRow? accepted = await OperationStore.AnswerAsync(work, answer, isOfQuorum: true, now, cancellationToken);
         if (accepted is not null || await OperationStore.AddAnsweredAsync(work, message, now, cancellationToken))
         {
-            message = accepted is null ? message : message with { Author = accepted.Author };
+            message = accepted is null ? message : message with { Author = accepted.Author, ReportedLogin = accepted.ReportedLogin };
+            await work.Replies.AnswerAsync(message);
             await EventStore.AppendAsync(work, now, "operation", null, message.Owner, EventText.Of(message), message, cancellationToken);
             // Whoever began to wait after the announcement, and looked before there was this row, would hear nothing.
             work.OnCommitted(() => waiters.Announce(message));

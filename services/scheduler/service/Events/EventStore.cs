@@ -121,11 +121,13 @@ internal static class EventStore
         Service = row.Service is null ? null : new ServiceName(row.Service),
         Node = row.Node is null ? null : new NodeName(row.Node),
         Text = row.Text,
-        Author = details.ValueKind == JsonValueKind.Object && details.TryGetProperty("author", out JsonElement author)
-            ? author.GetString()
-            : null,
+        Author = TextOf(details, "author"),
+        ReportedLogin = TextOf(details, "reportedLogin"),
         Details = details,
     };
+
+    private static string? TextOf(JsonElement details, string field) =>
+        details.ValueKind == JsonValueKind.Object && details.TryGetProperty(field, out JsonElement text) ? text.GetString() : null;
 
     private sealed class Row
     {

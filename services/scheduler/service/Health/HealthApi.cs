@@ -60,9 +60,7 @@ internal static class HealthApi
         service = await takeovers.ApplyAsync(service);
         bool isAvailable = (accepted.Count > 0 ? accepted.Contains(ApiInput.WordOf(health)) : traffic.IsServing(service))
             && (wanted is null || service.Owner == wanted);
-        ServiceView? details = http.HttpContext.User.IsInRole(ApiRole.Observer) || http.HttpContext.User.IsInRole(ApiRole.Operator)
-            ? service
-            : null;
+        ServiceView? details = http.HttpContext.User.IsInRole(ApiRole.Observer) ? service : null;
         return TypedResults.Json(
             new HealthResponse(isAvailable, health) { HealthReason = details?.HealthReason, Owner = details?.Owner },
             statusCode: isAvailable ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);

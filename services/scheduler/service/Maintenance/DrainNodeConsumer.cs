@@ -18,14 +18,16 @@ internal sealed class DrainNodeConsumer(DrainAdmission admission, CommandIntake 
 
     public override async Task HandleAsync(DrainNode message, Delivery delivery, UnitOfWork work, CancellationToken cancellationToken)
     {
-        if (!IsOfProgram(message, delivery))
-        {
-            return;
-        }
-
         if (admission.Refusal.Count > 0)
         {
             await work.Outbox.PublishAsync(CommandResults.Refusal(message, admission.Refusal), message.Node.Value);
+            return;
+        }
+
+        // Any other response comes from the quorum service.
+        work.Replies.Expect(message.RequestId, asking: null);
+        if (!IsOfProgram(message, delivery))
+        {
             return;
         }
 

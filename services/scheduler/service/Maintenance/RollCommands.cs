@@ -54,7 +54,7 @@ internal sealed class RollCommands(
             return await PublishAsync(work, CommandResults.Refusal(command, [$"a roll has no field {unknown}, only: {RollApi.Fields}"]));
         }
 
-        (MassTransit.Event cause, Roll? next) = Propose(command, saga.Roll, status, author.Of(work));
+        (MassTransit.Event cause, Roll? next) = Propose(command, saga.Roll, status, work);
         await machine.RaiseAsync(saga, cause, next is null ? null : new(next));
         if ((saga.Refusal is { } refusal ? [refusal] : ObstaclesOf(command, status)) is [_, ..] reasons)
         {
@@ -72,7 +72,7 @@ internal sealed class RollCommands(
         return answer;
     }
 
-    private (MassTransit.Event Cause, Roll? Next) Propose(ICommand command, Roll? last, ClusterView status, string? by)
+    private (MassTransit.Event Cause, Roll? Next) Propose(ICommand command, Roll? last, ClusterView status, UnitOfWork work)
     {
         DateTimeOffset now = time.GetUtcNow();
         return command switch
@@ -84,7 +84,8 @@ internal sealed class RollCommands(
                 Reboots = start.Reboots == true,
                 IsForced = start.IsForced == true,
                 TimeLimitSeconds = start.TimeLimitSeconds ?? RollPlan.TimeLimitSecondsDefault,
-                Author = by,
+                Author = author.Of(work),
+                ReportedLogin = author.LoginOf(work),
                 StartedAt = now,
                 StepSince = now,
                 Nodes = [.. _plan.Nodes],

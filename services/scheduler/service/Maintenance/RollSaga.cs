@@ -38,6 +38,7 @@ internal sealed class RollSaga : SagaStateMachineInstance
         Command = showsCommand ? roll.Command : null,
         Reboots = roll.Reboots,
         Author = roll.Author,
+        ReportedLogin = roll.ReportedLogin,
         StartedAt = roll.StartedAt,
         EndedAt = roll.EndedAt,
     };

@@ -108,7 +108,7 @@ internal sealed class RollWorker(
             OperationRow order = new()
             {
                 RequestId = request.Id, Command = migrates ? "migrate" : request.Command, Service = request.Service?.Value ?? "",
-                Node = request.Node.Value, Author = decision.Next.Author,
+                Node = request.Node.Value, Author = decision.Next.Author, ReportedLogin = decision.Next.ReportedLogin,
                 AllowsRestart = request.Command == OrderName.Drain && decision.Next.IsForced ? 1 : 0,
             };
             await intake.PublishAsync(work, order, ct);

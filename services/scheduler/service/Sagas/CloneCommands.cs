@@ -73,6 +73,7 @@ internal sealed class CloneCommands(SqlSchedulerStore store, ServiceTransitions 
                 Node = whole.Node,
                 Argument = whole.Argument,
                 Author = whole.Author,
+                ReportedLogin = whole.ReportedLogin,
                 State = OperationRow.Accepted,
                 RequestedAt = time.GetUtcNow().ToUnixTimeMilliseconds(),
             };

@@ -65,10 +65,10 @@ internal sealed class DecisionWriter(
     /// <summary>Reads nothing unless a command caused a transition, so that recovery takes no further round trip.</summary>
     private static async Task<List<HistoryEntry>> WithAuthorsAsync(UnitOfWork uow, List<HistoryEntry> entries, CancellationToken ct)
     {
-        Dictionary<string, string> authors =
+        Dictionary<string, OperationRow> authors =
             await OperationStore.AuthorsAsync(uow, [.. entries.Select(entry => entry.RequestId).OfType<string>().Distinct()], ct);
-        return entries.ConvertAll(entry => entry.RequestId is { } id && authors.TryGetValue(id, out string? author)
-            ? entry with { Transition = entry.Transition with { Author = author } }
+        return entries.ConvertAll(entry => entry.RequestId is { } id && authors.TryGetValue(id, out OperationRow? by)
+            ? entry with { Transition = entry.Transition with { Author = by.Author, ReportedLogin = by.ReportedLogin } }
             : entry);
     }
 
@@ -154,6 +154,7 @@ internal sealed class DecisionWriter(
             RequestId = answer.RequestId,
             Operation = row.Operation,
             Author = row.Author,
+            ReportedLogin = row.ReportedLogin,
             Service = service,
             Result = answer.Result,
             Code = (int)answer.Result,

@@ -11,7 +11,8 @@ namespace Quorate.Scheduler.Service.Store;
 internal static class OperationList
 {
     private const string Columns =
-        "request_id, operation, service, command, node, state, result, is_refused, owner, reasons, requested_at, answered_at, author";
+        "request_id, operation, service, command, node, state, result, is_refused, owner, reasons, requested_at, answered_at, author, "
+        + "reported_login";
 
     /// <summary>The newest that a filter lets through.</summary>
     /// <returns>Null when there is no command with the operation of <see cref="OperationFilter.Before"/>.</returns>
@@ -83,6 +84,7 @@ internal static class OperationList
             RequestId = row.RequestId,
             Command = row.Command,
             Author = row.Author,
+            ReportedLogin = row.ReportedLogin,
             Service = string.IsNullOrEmpty(row.Service) ? null : new ServiceName(row.Service),
             Node = string.IsNullOrEmpty(row.Node) ? null : new NodeName(row.Node),
             State = row.State,

@@ -26,6 +26,8 @@ internal sealed class OperationRow
     /// <summary>Who sent the first copy of the command; null if unknown.</summary>
     public string? Author { get; set; }
 
+    public string? ReportedLogin { get; set; }
+
     /// <summary>The request id of the command for a whole clone that this one is part of; otherwise null.</summary>
     public string? Parent { get; set; }
 

@@ -14,17 +14,18 @@ internal static class OperationStore
 {
     private const string Columns =
         "request_id, operation, service, command, node, incarnation, state, result, is_refused, owner, reasons, requested_at, answered_at, "
-        + "allows_restart, author, argument";
+        + "allows_restart, author, argument, reported_login";
 
     /// <summary>Stores a command that is new; one that is known stays as it is. Returns the row as it stands.</summary>
     public static Task<OperationRow> AddAsync(UnitOfWork uow, OperationRow operation, CancellationToken ct) =>
         uow.Connection.QuerySingleAsync<OperationRow>(new CommandDefinition(
             $"""
             INSERT INTO scheduler_operation
-                (request_id, operation, service, command, node, incarnation, state, requested_at, allows_restart, author, parent, argument)
+                (request_id, operation, service, command, node, incarnation, state, requested_at, allows_restart, author, parent, argument,
+                 reported_login)
             VALUES
                 (@RequestId, @Operation, @Service, @Command, @Node, @Incarnation, @State, @RequestedAt, @AllowsRestart, @Author, @Parent,
-                 @Argument)
+                 @Argument, @ReportedLogin)
             ON CONFLICT (request_id) DO NOTHING;
             SELECT {Columns} FROM scheduler_operation WHERE request_id = @RequestId{uow.Dialect.ForUpdate}
             """,
@@ -58,8 +59,8 @@ internal static class OperationStore
         return (whole, [.. parts]);
     }
 
-    /// <summary>The authors of commands by request id. Commands without an author are left out.</summary>
-    public static async Task<Dictionary<string, string>> AuthorsAsync(UnitOfWork uow, string[] requestIds, CancellationToken ct)
+    /// <summary>The authors of commands by request id.</summary>
+    public static async Task<Dictionary<string, OperationRow>> AuthorsAsync(UnitOfWork uow, string[] requestIds, CancellationToken ct)
     {
         if (requestIds.Length == 0)
         {
@@ -68,9 +69,9 @@ internal static class OperationStore
         (string isListed, object ids) = uow.Dialect.IsPostgreSql
             ? ("= ANY(@ids)", new { ids = requestIds })
             : ("IN (SELECT value FROM json_each(@ids))", (object)new { ids = JsonSerializer.Serialize(requestIds) });
-        return (await uow.Connection.QueryAsync<(string, string)>(new CommandDefinition(
-            $"SELECT request_id, author FROM scheduler_operation WHERE author IS NOT NULL AND request_id {isListed}",
-            ids, uow.Transaction, cancellationToken: ct))).ToDictionary();
+        return (await uow.Connection.QueryAsync<OperationRow>(new CommandDefinition(
+            $"SELECT request_id, author, reported_login FROM scheduler_operation WHERE request_id {isListed}",
+            ids, uow.Transaction, cancellationToken: ct))).ToDictionary(row => row.RequestId);
     }
 
     /// <summary>False for a new command while so many of its kind (about a service, about a node) wait to be taken.</summary>
@@ -122,7 +123,7 @@ internal static class OperationStore
             UPDATE scheduler_operation SET state = 'answered', result = @result, is_refused = @isRefused, owner = @owner,
                 reasons = @reasons, answered_at = @now
             WHERE request_id = @requestId AND state <> 'answered'{(isOfQuorum ? " AND service = ''" : "")}
-            RETURNING operation, author, parent
+            RETURNING operation, author, parent, reported_login
             """,
             new
             {
@@ -142,8 +143,9 @@ internal static class OperationStore
             """
             INSERT INTO scheduler_operation
                 (request_id, operation, service, command, node, state, result, is_refused, owner, reasons, requested_at, answered_at,
-                author)
-            VALUES (@requestId, @operation, '', @command, @node, 'answered', @result, @isRefused, @owner, @reasons, @now, @now, @author)
+                author, reported_login)
+            VALUES (@requestId, @operation, '', @command, @node, 'answered', @result, @isRefused, @owner, @reasons, @now, @now, @author,
+                @login)
             ON CONFLICT DO NOTHING
             """,
             new
@@ -152,6 +154,7 @@ internal static class OperationStore
                 operation = answered.Operation,
                 command,
                 author = answered.Author,
+                login = answered.ReportedLogin,
                 node = answered.Node?.Value,
                 result = answered.Result.ToString(),
                 isRefused = answered.IsRefused ? 1 : 0,
@@ -191,6 +194,7 @@ internal static class OperationStore
             Operation = row.Operation,
             Service = string.IsNullOrEmpty(row.Service) ? null : new ServiceName(row.Service),
             Author = row.Author,
+            ReportedLogin = row.ReportedLogin,
             Result = Enum.Parse<ResultCode>(result),
             Code = (int)Enum.Parse<ResultCode>(result),
             IsRefused = row.IsRefused != 0,

@@ -201,5 +201,8 @@ internal static class SchedulerSchema
         "ALTER TABLE scheduler_service ADD COLUMN successor_version BIGINT CHECK (successor IS NULL OR successor_version = version)",
         // A copy of confirmed_at, from which it differs in the row of a scheduler of 0.5.0.
         "ALTER TABLE scheduler_confirmation ADD COLUMN knows_successors_at BIGINT",
+        "ALTER TABLE scheduler_token ADD COLUMN services TEXT",
+        "ALTER TABLE scheduler_operation ADD COLUMN reported_login TEXT",
+        "ALTER TABLE scheduler_configuration ADD COLUMN reported_login TEXT",
     ];
 }

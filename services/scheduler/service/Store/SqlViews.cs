@@ -128,28 +128,8 @@ internal static class SqlViews
             more: Freshness + ", worst.verdict ->> 'health' AS health, worst.verdict ->> 'reason' AS health_reason",
             join: Health.StoredVerdicts.Join(CurrentFreshness)),
         Operations(more: ", author"),
-        """
-        CREATE OR REPLACE VIEW quorate.events AS
-        SELECT transaction_id || '-' || id AS id,
-               TIMESTAMPTZ 'epoch' + at * INTERVAL '1 millisecond' AS at,
-               kind,
-               service,
-               node,
-               text,
-               replace(document, '\u0000', '\ufffd')::jsonb ->> 'author' AS author,
-               replace(document, '\u0000', '\ufffd')::jsonb AS details
-        FROM scheduler_event
-        """,
-        $"""
-        CREATE OR REPLACE VIEW quorate.configurations AS
-        SELECT version,
-               digest,
-               TIMESTAMPTZ 'epoch' + stored_at * INTERVAL '1 millisecond' AS since,
-               request_id,
-               author,
-               digest = (SELECT configuration.digest FROM {InForce}) AS is_in_force
-        FROM scheduler_configuration
-        """,
+        Events(more: ""),
+        Configurations(more: ""),
         ServicesWithClones(more: ""),
         // The same rule as AttributeTable.Live: a value until reboot ends with its incarnation.
         $"""
@@ -181,22 +161,7 @@ internal static class SqlViews
         ServicesWithClones(more: Checks + InterruptedRun),
         Nodes(more: NodeDetails + DrainState),
         // The command and its output can hold secrets.
-        """
-        CREATE OR REPLACE VIEW quorate.roll AS
-        SELECT roll ->> 'id' AS id,
-               lower(state) AS state,
-               roll ->> 'reason' AS reason,
-               (roll ->> 'reboots')::boolean AS reboots,
-               roll ->> 'author' AS author,
-               (roll ->> 'startedAt')::timestamptz AS started_at,
-               (roll ->> 'endedAt')::timestamptz AS ended_at,
-               entry.position::integer AS position,
-               entry.node ->> 'name' AS node,
-               entry.node ->> 'step' AS step,
-               (entry.node ->> 'exitCode')::integer AS exit_code
-        FROM (SELECT state, replace(document, '\u0000', '\ufffd')::jsonb AS roll FROM scheduler_roll) AS stored,
-            jsonb_array_elements(roll -> 'nodes') WITH ORDINALITY AS entry (node, position)
-        """,
+        Roll(more: ""),
         $"""
         CREATE OR REPLACE VIEW quorate.outages AS
         SELECT service, kind, kind = 'planned' AS is_planned,
@@ -213,6 +178,10 @@ internal static class SqlViews
         WHERE kind NOT IN ('works', 'new')
         """,
         ServicesWithClones(more: Checks + InterruptedRun + Successor),
+        Operations(more: ", author, reported_login"),
+        Events(more: @", replace(document, '\u0000', '\ufffd')::jsonb ->> 'reportedLogin' AS reported_login"),
+        Configurations(more: ", reported_login"),
+        Roll(more: ", roll ->> 'reportedLogin' AS reported_login"),
     ];
 
     private static string ServicesWithClones(string more) =>
@@ -267,6 +236,50 @@ internal static class SqlViews
                TIMESTAMPTZ 'epoch' + requested_at * INTERVAL '1 millisecond' AS requested_at,
                TIMESTAMPTZ 'epoch' + answered_at * INTERVAL '1 millisecond' AS answered_at{more}
         FROM scheduler_operation
+        """;
+
+    private static string Events(string more) =>
+        $"""
+        CREATE OR REPLACE VIEW quorate.events AS
+        SELECT transaction_id || '-' || id AS id,
+               TIMESTAMPTZ 'epoch' + at * INTERVAL '1 millisecond' AS at,
+               kind,
+               service,
+               node,
+               text,
+               replace(document, '\u0000', '\ufffd')::jsonb ->> 'author' AS author,
+               replace(document, '\u0000', '\ufffd')::jsonb AS details{more}
+        FROM scheduler_event
+        """;
+
+    private static string Configurations(string more) =>
+        $"""
+        CREATE OR REPLACE VIEW quorate.configurations AS
+        SELECT version,
+               digest,
+               TIMESTAMPTZ 'epoch' + stored_at * INTERVAL '1 millisecond' AS since,
+               request_id,
+               author,
+               digest = (SELECT configuration.digest FROM {InForce}) AS is_in_force{more}
+        FROM scheduler_configuration
+        """;
+
+    private static string Roll(string more) =>
+        $"""
+        CREATE OR REPLACE VIEW quorate.roll AS
+        SELECT roll ->> 'id' AS id,
+               lower(state) AS state,
+               roll ->> 'reason' AS reason,
+               (roll ->> 'reboots')::boolean AS reboots,
+               roll ->> 'author' AS author,
+               (roll ->> 'startedAt')::timestamptz AS started_at,
+               (roll ->> 'endedAt')::timestamptz AS ended_at,
+               entry.position::integer AS position,
+               entry.node ->> 'name' AS node,
+               entry.node ->> 'step' AS step,
+               (entry.node ->> 'exitCode')::integer AS exit_code{more}
+        FROM (SELECT state, replace(document, '\u0000', '\ufffd')::jsonb AS roll FROM scheduler_roll) AS stored,
+            jsonb_array_elements(roll -> 'nodes') WITH ORDINALITY AS entry (node, position)
         """;
 
     private static string Cluster(string more) =>

@@ -31,7 +31,8 @@ internal sealed class SharedTokens(UnitOfWorkFactory units, ApiAccess access) : 
         await RefreshAsync();
         byte[] hash = AccessToken.HashOf(secret);
         return _byHash.GetValueOrDefault(Convert.ToHexStringLower(hash)) is not { } stored ? inFile
-            : stored.IsValidAt(Clock.GetUtcNow()) ? inFile ?? new(stored.Role, stored.Name, hash) : null;
+            : stored.IsValidAt(Clock.GetUtcNow()) ? inFile ?? new(stored.Role, stored.Name, hash) { Services = stored.Services }
+            : null;
     }
 
     public override async Task StartAsync(CancellationToken cancellationToken)

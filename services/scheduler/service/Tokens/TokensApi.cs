@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
+using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
 using Quorate.Hosting.Outbox;
@@ -8,7 +9,8 @@ using Quorate.Scheduler.Service.Api;
 namespace Quorate.Scheduler.Service.Tokens;
 
 /// <summary>The routes for tokens. Each responds with the tokens that it concerns.</summary>
-internal sealed class TokensApi(UnitOfWorkFactory units, ApiAccess access, CommandAudit audit, ILogger<TokensApi> logger)
+internal sealed class TokensApi(
+    UnitOfWorkFactory units, ApiAccess access, CommandAudit audit, ClusterQueries queries, ILogger<TokensApi> logger)
 {
     private static DateTimeOffset Now => SharedTokens.Clock.GetUtcNow();
 
@@ -18,10 +20,14 @@ internal sealed class TokensApi(UnitOfWorkFactory units, ApiAccess access, Comma
     {
         api.MapGet("/tokens", async (TokensApi tokens, CancellationToken ct) => tokens.Views(await tokens.ReadAsync(ct)))
             .WithSummary("The tokens of the cluster and of this scheduler's file.").RequireAuthorization(ApiRole.Operator);
-        api.MapPost("/tokens/{name}/add", (string name, TokensApi tokens, CancellationToken ct, string? role = null, int? seconds = null) =>
-                tokens.AddAsync(name, role, seconds, ct))
-            .WithSummary("Creates a token with ?role=operator or observer, which expires after ?seconds=N if that is given.")
-            .Uses(new RequestFields("role seconds", "") { Correction = _ => "?role=ROLE&seconds=N" });
+        api.MapPost(
+                "/tokens/{name}/add",
+                (string name, TokensApi tokens, CancellationToken ct, string? role = null, int? seconds = null,
+                    [FromQuery] string[]? service = null) =>
+                    tokens.AddAsync(name, role, seconds, [.. (service ?? []).Select(ServiceName.Parse).Distinct()], ct))
+            .WithSummary("Creates a token with ?role=operator, responder or observer. It expires after ?seconds=N if that is given. "
+                + "?service=NAME, which can be repeated, limits a responder.")
+            .Uses(new RequestFields("role seconds service", "") { Correction = _ => "?role=ROLE&seconds=N&service=NAME" });
         api.MapPost("/tokens/{name}/expire", (string name, TokensApi tokens, CancellationToken ct, int? seconds = null) =>
                 tokens.ExpireAsync(name, seconds, ct))
             .WithSummary("Lets the valid tokens of this name expire after ?seconds=N, unless they expire earlier.")
@@ -33,12 +39,18 @@ internal sealed class TokensApi(UnitOfWorkFactory units, ApiAccess access, Comma
     private static long? After(int? seconds) => Now.ToUnixTimeMilliseconds() + (seconds * 1000L);
 
     private async Task<Results<Ok<TokenView[]>, BadRequest<ProblemDetails>>> AddAsync(
-        string name, string? role, int? seconds, CancellationToken ct)
+        string name, string? role, int? seconds, ServiceName[] services, CancellationToken ct)
     {
         string secret = AccessToken.NewSecret();
-        StoredToken token = StoredToken.Of(new(role ?? "", name, AccessToken.HashOf(secret))) with { ExpiresAt = After(seconds) };
+        StoredToken token = StoredToken.Of(new(role ?? "", name, AccessToken.HashOf(secret))) with
+        {
+            ExpiresAt = After(seconds), Services = services.Length > 0 ? services : null,
+        };
         string? fault = !access.IsProtected ? "this API needs no token; first set Quorate__TokensFile"
-            : role is not (ApiRole.Operator or ApiRole.Observer) ? "role must be operator or observer"
+            : !ApiRole.OfPeople.Contains(role) ? "role must be operator, responder or observer"
+            : services.Length > 0 && role != ApiRole.Responder ? "only a responder can be limited to services"
+            : services.FirstOrDefault(service => !queries.IsConfigured(service)) is { Value: not null } unknown
+                ? $"no service {unknown} is configured{queries.Suggest(unknown)}"
             : !AccessToken.IsName(name) || token.IsOfMachine ? "a name has 1 to 64 letters, digits and - _ . @, and is not root@NODE"
             : seconds < 1 ? "seconds must be at least 1"
             : (await ReadAsync(ct)).Length >= TokenStore.RowsMax ? $"a cluster has at most {TokenStore.RowsMax} tokens"
@@ -77,7 +89,8 @@ internal sealed class TokensApi(UnitOfWorkFactory units, ApiAccess access, Comma
                     await TokenStore.WriteAsync(work, token, cancellation);
                 }
 
-                await audit.RecordAsync(work, command, $"the {tokens[0].Role} token {tokens[0].Name}", cancellation);
+                string limit = tokens[0].Services is { } own ? $" for {string.Join(", ", own)}" : "";
+                await audit.RecordAsync(work, command, $"the {tokens[0].Role} token {tokens[0].Name}{limit}", cancellation);
             },
             ct);
         // Every scheduler's copy is outdated by then.
@@ -90,7 +103,7 @@ internal sealed class TokensApi(UnitOfWorkFactory units, ApiAccess access, Comma
         HashSet<string> inFile = [.. InFile.Select(token => token.Hash)];
         return [.. tokens.OrderBy(token => token.Name, StringComparer.Ordinal).Select(token => new TokenView
         {
-            Name = token.Name, Role = token.Role, IsValid = token.IsValidAt(Now),
+            Name = token.Name, Role = token.Role, Services = token.Services, IsValid = token.IsValidAt(Now),
             Source = token.IsOfMachine ? "machine" : inFile.Contains(token.Hash) ? "file" : "cluster",
             ExpiresAt = token.ExpiresAt is > 0 and long end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null,
         })];

@@ -55,5 +55,7 @@ internal sealed class DatabaseEngine(LocalMachine machine) : IEngine
         {
             await machine.QueryAsync(connection, statement);
         }
+
+        await ReaderLocks.ReserveAsync(machine);
     }
 }

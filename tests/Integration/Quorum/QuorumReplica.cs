@@ -249,6 +249,8 @@ internal sealed class QuorumReplica : IAsyncDisposable
         await HeardAsync<QuorumFormed>(_ => true);
     }
 
+    public IServiceProvider Services => _app.Services;
+
     public IDatabase Database => _app.Services.GetRequiredService<IDatabase>();
 
     public async Task ExecuteAsync(string statement)

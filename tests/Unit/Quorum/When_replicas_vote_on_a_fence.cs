@@ -1,5 +1,6 @@
 using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Peers;
 using Quorate.Quorum.Core.Takeovers;
 
@@ -27,6 +28,21 @@ public sealed class When_replicas_vote_on_a_fence
 
     [Fact]
     public void There_is_no_vote_while_a_second_node_is_silent() => Assert.Null(DueAt(Heard(thirdUntil: 1_000)));
+
+    [Theory]
+    [InlineData("n3", "c", false)]
+    [InlineData("n3", "former", true)]
+    [InlineData("n1", "former", false)]
+    public void Another_fence_prevents_it_until_that_node_has_rejoined(string node, string incarnation, bool isDue)
+    {
+        FenceRow fence = new()
+        {
+            Node = new(node), Incarnation = new(incarnation), State = FenceState.Running, Claim = 1, Step = 1, Round = 1,
+            Patience = TimeSpan.FromSeconds(75), Replica = "q3", Reason = "lost",
+        };
+
+        Assert.Equal(isDue, DueAt(Heard().WithReading(Cluster.Read(1_000, Cluster.Quorate, Rows) with { Fences = [fence] })) is not null);
+    }
 
     [Theory]
     [InlineData(true, false, true)]

@@ -23,6 +23,9 @@ internal sealed record CompletedFence(NodeName Node, Incarnation Incarnation, st
     /// <summary>After a vote, the devices that are still to be switched on.</summary>
     public IReadOnlyList<FenceTarget>? SwitchedOff { get; init; }
 
+    /// <summary>Once the fencer has switched them on without the database, how many <see cref="Attempts"/> came before that.</summary>
+    public int? AttemptsOfProof { get; init; }
+
     /// <summary>Why the node stays off, if the fencer has failed to switch it on without the database.</summary>
     public string? StaysOff { get; init; }
 

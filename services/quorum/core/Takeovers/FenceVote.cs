@@ -18,7 +18,8 @@ internal static class FenceVote
     {
         if (log.LastReading is not { Arbiter: { MayGrant: true, IsMaintenance: false, IsLocked: false } arbiter } reading
             || target.HasEnded || target.GrantedIn != arbiter.FormedAt
-            || reading.Fences.Any(fence => fence.State is FenceState.Wanted or FenceState.Running)
+            || reading.Fences.Any(fence => fence.State is FenceState.Wanted or FenceState.Running
+                && (fence.Node == target.Node || !HasRejoined(fence, reading)))
             || log.FindFenced(now).Any(node => node != target.Node)
             || FenceVotes.CostsQuorum(target.Node, [], reading.Rows, configuration, arbiter))
         {
@@ -51,4 +52,8 @@ internal static class FenceVote
             ? cast.Count(ballot => ballot.CanFence && string.CompareOrdinal(ballot.Voter, own.Voter) < 0)
             : null;
     }
+
+    /// <summary>Such a fence is over, although its row stays for a time if the fencer has died.</summary>
+    private static bool HasRejoined(FenceRow fence, Reading reading) =>
+        reading.Rows.Any(row => row.Node == fence.Node && row.Incarnation != fence.Incarnation && row.State == LeaseState.Live);
 }

@@ -49,7 +49,10 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
     {
         PeerReport own = witness.Report();
         _isPrimarySilent = own.Primary is not null;
-        if (_isPrimarySilent || !own.Nodes.IsEmpty || witness.Now - _askedAt >= IdleInterval)
+
+        // A peer continues its fence if the node is heard again, and no other replica may claim it meanwhile.
+        bool isFencing = witness.Log.FindFenced(witness.Now).Any();
+        if (_isPrimarySilent || isFencing || !own.Nodes.IsEmpty || witness.Now - _askedAt >= IdleInterval)
         {
             _askedAt = witness.Now;
             foreach (int peer in Enumerable.Range(0, peers.Count).Where(peer => _work[peer].IsCompleted))

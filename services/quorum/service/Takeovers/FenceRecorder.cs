@@ -24,7 +24,7 @@ internal sealed class FenceRecorder(
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     private readonly OutageLog _outage = new(logger, "Recording a fence", time);
-    private readonly Dictionary<NodeName, Incarnation> _recorded = [];
+    private readonly Dictionary<NodeName, (Incarnation, int Attempts)> _recorded = [];
     private DateTime _recordedWriteTime;
     private Task _changed = Task.CompletedTask;
 
@@ -38,7 +38,7 @@ internal sealed class FenceRecorder(
             _changed = ends.Changed.Next;
             if (Unrecorded() is [var fence, ..] && await TryRecordAsync(() => fence, token))
             {
-                _recorded[fence.Node] = fence.Incarnation;
+                _recorded[fence.Node] = VersionOf(fence);
             }
         },
         token => Unrecorded().Length > 0 ? Task.Delay(Interval, time, token) : _changed.WaitAsync(token), stoppingToken);
@@ -66,6 +66,38 @@ internal sealed class FenceRecorder(
         }
     }
 
+    private static (Incarnation, int Attempts) VersionOf(CompletedFence fence) => (fence.Incarnation, fence.Attempts.Count);
+
+    /// <summary>An earlier copy of the fence may have been stored with a claim, on which its fencer will not work any more.</summary>
+    private static async Task EndClaimAsync(IQuorumTransaction work, CompletedFence fence)
+    {
+        if (fence is { AttemptsOfProof: { } stored, Attempts: [.., var last] }
+            && (await work.Fences.ReadOpenAsync()).FirstOrDefault(row => row.State == FenceState.Running
+                && (row.Node, row.Incarnation, row.Replica) == (fence.Node, fence.Incarnation, last.Replica)) is { } claim
+            && await work.Fences.EndAsync(claim, FenceState.Done))
+        {
+            await RecordAttemptsAsync(work, fence, fence.Attempts.Skip(stored));
+            await RaiseIfOffAsync(work, fence);
+        }
+    }
+
+    private static async Task RecordAttemptsAsync(IQuorumTransaction work, CompletedFence fence, IEnumerable<FenceAttempted> attempts)
+    {
+        foreach (FenceAttempted attempt in attempts)
+        {
+            await work.Fences.RecordAsync(attempt, position: 0);
+            await work.PublishAsync(attempt, fence.Node.Value);
+            if (fence.IsVoted && attempt.Outcome is "failed" or "timedOut" or "unstartable")
+            {
+                string text = $"method {attempt.Method}, device {attempt.Device}, {attempt.Action}: failed ({attempt.Detail})";
+                await work.RaiseAsync(CatalogueMessage.FenceDeviceFailed, fence.Node, fence.Node.Value, text);
+            }
+        }
+    }
+
+    private static Task RaiseIfOffAsync(IQuorumTransaction work, CompletedFence fence) => fence.StaysOff is { } reason
+        ? work.RaiseAsync(CatalogueMessage.NodeStaysOff, fence.Node, fence.Node.Value, reason) : Task.CompletedTask;
+
     private async Task RecordIfChangedAsync(CancellationToken cancellation)
     {
         if (new FileInfo(options.PairFenceFile) is { Exists: true, LastWriteTimeUtc: var written } && written != _recordedWriteTime
@@ -77,7 +109,7 @@ internal sealed class FenceRecorder(
 
     /// <summary>Also a fence whose node has rejoined first, and one that a restored database has lost.</summary>
     private CompletedFence[] Unrecorded() =>
-        [.. ends.Voted.Where(fence => _recorded.GetValueOrDefault(fence.Node) != fence.Incarnation).Union(ends.Unstored)];
+        [.. ends.Voted.Where(fence => _recorded.GetValueOrDefault(fence.Node) != VersionOf(fence)).Union(ends.Unstored)];
 
     private CompletedFence ReadFile() =>
         JsonSerializer.Deserialize<CompletedFence>(File.ReadAllText(options.PairFenceFile)) ?? throw new JsonException("the file is empty");
@@ -100,28 +132,15 @@ internal sealed class FenceRecorder(
         // After a long outage, the node's next incarnation can report the end first.
         if (fence.IsDiscarded || lease is null || (lease.HasEnded && !(fence.IsVoted && lease.State == LeaseState.Left)))
         {
+            await EndClaimAsync(work, fence);
             return false;
         }
 
         await work.Leases.ChangeStateAsync(
             lease, lease.Become(LeaseState.Fenced, fence.At ?? time.GetUtcNow(), $"fenced by {fence.Reason}"));
-        foreach (FenceAttempted attempt in fence.Attempts)
-        {
-            await work.Fences.RecordAsync(attempt, position: 0);
-            await work.PublishAsync(attempt, fence.Node.Value);
-            if (fence.IsVoted && attempt.Outcome is "failed" or "timedOut" or "unstartable")
-            {
-                string text = $"method {attempt.Method}, device {attempt.Device}, {attempt.Action}: failed ({attempt.Detail})";
-                await work.RaiseAsync(CatalogueMessage.FenceDeviceFailed, fence.Node, fence.Node.Value, text);
-            }
-        }
-
+        await RecordAttemptsAsync(work, fence, fence.Attempts);
         await work.RaiseAsync(CatalogueMessage.NodeFenced, fence.Node, fence.Node.Value, fence.Reason);
-        if (fence.StaysOff is { } reason)
-        {
-            await work.RaiseAsync(CatalogueMessage.NodeStaysOff, fence.Node, fence.Node.Value, reason);
-        }
-
+        await RaiseIfOffAsync(work, fence);
         if (fence is { SwitchedOff: [_, ..] off, Attempts: [.., var last] } && !lease.HasEnded)
         {
             await worker.ClaimForAsync(work.Fences, new(fence.Node, fence.Incarnation, null, 1, fence.Reason), last.Replica, [.. off]);

@@ -101,6 +101,7 @@ internal sealed class VotedFence(
             ends.Add(fence with
             {
                 Attempts = [.. fence.Attempts, .. round.Unrecorded.Select(run => run.Attempt)], SwitchedOff = null, StaysOff = staysOff,
+                AttemptsOfProof = fence.Attempts.Count,
             });
         }
     }

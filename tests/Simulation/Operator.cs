@@ -143,7 +143,7 @@ internal sealed class Operator(SimulatedCluster cluster)
             {
                 Send(service, ServiceCommands.Unfreeze, null);
             }
-            else if (record.State == ServiceState.Failed || IsHeldFollower(record))
+            else if (record.State == ServiceState.Failed || IsHeldElsewhere(record))
             {
                 Send(service, ServiceCommands.Disable, null);
             }
@@ -154,9 +154,9 @@ internal sealed class Operator(SimulatedCluster cluster)
         }
     }
 
-    /// <summary>Its host may have moved away from its hold, so only another stop frees it. The refusal of an enable says so.</summary>
-    private bool IsHeldFollower(ServiceRecord record) => record is { State: ServiceState.Disabled, Hold: not null, Journey: null }
-        && cluster.Configuration.FindService(record.Name) is { Hosts.IsEmpty: false };
+    /// <summary>Its host or an edit may keep it off the node of its hold. Only another stop frees it, as the refusal says.</summary>
+    private bool IsHeldElsewhere(ServiceRecord record) => record is { State: ServiceState.Disabled, Hold: not null, Journey: null }
+        && (_world.HasEdits || cluster.Configuration.FindService(record.Name) is { Hosts.IsEmpty: false });
 
     public void Drain(NodeName node) =>
         cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new DrainNode { RequestId = $"drain{++_requests}", Node = node }));

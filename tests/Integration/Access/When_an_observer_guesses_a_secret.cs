@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
 using Quorate.Tests.Integration.Cli;
+using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Access;
@@ -48,6 +49,37 @@ public sealed class When_an_observer_guesses_a_secret(BrokerWithUsers broker)
         Assert.Contains(
             "password=\"from a=file\" community=\"one\" token=\"two\"",
             (await admin.GetFromJsonAsync<ConfigurationView>("/api/config"))?.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("typed\r", 3, "no response")]
+    [InlineData("typed\u0003", 2, "interrupted")]
+    public async Task A_prompt_shows_nothing_and_can_be_interrupted(string keys, int code, string text)
+    {
+        const string Terminal = """
+            import os, pty, sys
+            pid, terminal = pty.fork()
+            if pid == 0:
+                os.execv(sys.argv[2], sys.argv[2:])
+            seen = b""
+            while b"password: " not in seen:
+                seen += os.read(terminal, 999)
+            os.write(terminal, sys.argv[1].encode())
+            try:
+                while chunk := os.read(terminal, 999):
+                    seen += chunk
+            except OSError:
+                print(seen.decode())
+            sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
+            """;
+
+        CommandEnd end = await CommandProcess.RunProgramAsync(
+            "/usr/bin/python3", new() { ["QUORATE_API"] = $"http://127.0.0.1:{FreePort.Find()}" },
+            "-c", Terminal, keys, Programs.Client, "device", "set", "bmc", "--secret", "password");
+
+        Assert.Equal(code, end.Code);
+        Assert.Contains(text, end.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("typed", end.Output, StringComparison.Ordinal);
     }
 
     private static async Task<string> SimulateAsync(HttpClient http, string configuration)

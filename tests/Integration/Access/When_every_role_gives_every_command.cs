@@ -98,6 +98,20 @@ public sealed class When_every_role_gives_every_command(BrokerWithUsers broker)
     }
 
     [Fact]
+    public async Task A_responders_drain_waits_for_its_result()
+    {
+        await using ClusterOfUsers cluster = await ClusterOfUsers.StartAsync(broker);
+        using HttpClient responder = cluster.Connect(ApiRole.Responder, "night");
+        await cluster.UntilAsync("web", ServiceState.Disabled);
+
+        CommandEnd drain = await CommandProcess.RunAsync(
+            new Dictionary<string, string> { ["QUORATE_API"] = $"{responder.BaseAddress}", ["QUORATE_TOKEN"] = cluster.Tokens[^1] },
+            "drain", Absent.Value);
+
+        Assert.True(drain.Code == 0, drain.Error);
+    }
+
+    [Fact]
     public async Task A_reader_cannot_have_responses_sent_to_the_clusters_queues()
     {
         await using ClusterOfUsers cluster = await ClusterOfUsers.StartAsync(broker);

@@ -8,6 +8,7 @@ internal static class SecretInput
     public const string StandardInput = "-";
 
     private const int LengthMax = 4_096;
+    private const char ControlC = '\u0003', ControlD = '\u0004', ControlU = '\u0015';
 
     /// <summary>Reads a file without its final line break, or one line of standard input. A terminal shows a prompt and no echo.</summary>
     /// <param name="name">What is asked for.</param>
@@ -50,18 +51,21 @@ internal static class SecretInput
 
     private static string Prompt(string name)
     {
-        // Asking for a key turns the echo off, which must precede the prompt.
+        // A signal would not end the wait for a key. This also turns the echo off, which must precede the prompt.
+        Console.TreatControlCAsInput = true;
         _ = Console.KeyAvailable;
         Console.Error.Write($"{name}: ");
         StringBuilder typed = new();
-        while (Console.ReadKey(intercept: true) is { Key: not ConsoleKey.Enter, KeyChar: not '\u0004' } key)
+        ConsoleKeyInfo key;
+        while ((key = Console.ReadKey(intercept: true)) is { Key: not ConsoleKey.Enter, KeyChar: not (ControlC or ControlD) })
         {
             _ = key.Key == ConsoleKey.Backspace ? typed.Remove(Math.Max(0, typed.Length - 1), Math.Min(1, typed.Length))
-                : key.KeyChar == '\u0015' ? typed.Clear()
+                : key.KeyChar == ControlU ? typed.Clear()
                 : char.IsControl(key.KeyChar) ? typed : typed.Append(key.KeyChar);
         }
 
+        Console.TreatControlCAsInput = false;
         Console.Error.WriteLine();
-        return typed.ToString();
+        return key.KeyChar == ControlC ? throw new IOException("interrupted") : typed.ToString();
     }
 }

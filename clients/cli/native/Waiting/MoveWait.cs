@@ -48,7 +48,7 @@ internal sealed class MoveWait(ClusterApi api, MoveWatch watch, params IEnumerab
     {
         try
         {
-            if (_earlierCommands is null && await api.GetConfigurationAsync(null, cancellation) is { Text: { } text }
+            if (_earlierCommands is null && await ReadTextAsync(cancellation) is { } text
                 && ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration is { } configuration)
             {
                 (Configuration, Watch) = (configuration, Watch.About(configuration, moved));
@@ -64,6 +64,19 @@ internal sealed class MoveWait(ClusterApi api, MoveWatch watch, params IEnumerab
         catch (NoAnswerException failure) when (failure is not AccessRefusedException)
         {
             // The next poll asks again.
+        }
+    }
+
+    /// <summary>Null for a responder, who may not read it. Any service's failure then counts as an effect of the command.</summary>
+    private async Task<string?> ReadTextAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return (await api.GetConfigurationAsync(null, cancellation))?.Text;
+        }
+        catch (AccessRefusedException)
+        {
+            return null;
         }
     }
 }

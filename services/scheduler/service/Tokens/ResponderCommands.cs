@@ -54,12 +54,12 @@ internal sealed class ResponderCommands(
         _ => ((UndrainNode)command).Node,
     };
 
-    /// <summary>An operator's token gives no more here, because the other commands have checks of their own queues.</summary>
-    private string? DenialOf(ICommand command) => _caller is null
+    /// <summary>An operator's token is refused, because this queue passes on only what a responder may do.</summary>
+    private string? DenialOf(ICommand command) => _caller is not { Role: ApiRole.Responder }
         ? $"the header {QueueNames.TokenHeader} must have a valid API token of the role responder"
         : CommandAccess.RefusalOf(
-            _caller.Role == ApiRole.Operator ? _caller with { Role = ApiRole.Responder } : _caller, CommandCatalogue.Of(command),
-            (command as IServiceCommand)?.Service, command is RelocateService { IsForced: true } or DrainNode { IsForced: true });
+            _caller, CommandCatalogue.Of(command), (command as IServiceCommand)?.Service,
+            command is RelocateService { IsForced: true } or DrainNode { IsForced: true });
 
     private CommandAnswered? FaultOf(ICommand command) => command switch
     {

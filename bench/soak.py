@@ -60,7 +60,8 @@ def lose_machine(cluster: Installed, disruptions: Disruptions, options: argparse
     """The load pauses after the takeover, while the machine boots and copies the database."""
     starts = cluster.time_takeover()
     print_figures(f"Lost {cluster.victim} under load", {"first start (s)": min(starts), "last start (s)": max(starts)})
-    disruptions.excuse({"restarted services": len(starts), "lost nodes": 1, "fenced nodes": 1})
+    disruptions.excuse({"restarted services": len(starts)})
+    disruptions.excuse_loss(cluster.victim)
     stop_load(cluster, without=cluster.victim)
     cluster.restore_victim(fails_back=False)
     start_load(cluster, options.nice, options.writers, options.write_kb)

@@ -17,6 +17,7 @@ class Disruptions:
     def __init__(self, cluster: Installed) -> None:
         self._cluster = cluster
         self._excused: Figures = {}
+        self._victim: str | None = None
         self._began = time.time()
         self._stops, self._starts = cluster.work.stops(), len(cluster.work.starts())
         self._first_timeline, self._first_term = self._read_engines()
@@ -24,6 +25,11 @@ class Disruptions:
     def excuse(self, counts: Figures) -> None:
         """Leaves out what the benchmark has caused on purpose."""
         self._excused |= {name: self._excused.get(name, 0) + count for name, count in counts.items()}
+
+    def excuse_loss(self, node: str) -> None:
+        """A node that the replicas fence by vote may never count as lost."""
+        self._victim = node
+        self.excuse({"fenced nodes": 1})
 
     def count(self) -> Figures:
         """Since this object was created."""
@@ -33,11 +39,12 @@ class Disruptions:
         work = self._cluster.work
         log = journal.read(self._cluster.machines.values(), self._began, "quorate-quorum", "quorate-node")
         timeline, term = self._read_engines()
+        lost = journal.ended_nodes(log, "lost")
         return {
             "stopped services": work.stops() - self._stops,
             "restarted services": len(work.starts()) - self._starts,
             "expired leases": log.count(journal.LEASE_EXPIRED),
-            "lost nodes": len(journal.ended_nodes(log, "lost")),
+            "lost nodes": len(lost) - (self._victim in lost),
             "fenced nodes": len(journal.ended_nodes(log, "fenced")) + sum(map(log.count, FENCED_BY_DEVICE)),
             "database failovers": timeline - self._first_timeline,
             "etcd elections": term - self._first_term,

@@ -38,10 +38,12 @@ internal static class FindingCodes
     /// <summary>The identity of a problem. A service or a node has only one, although its code changes while it recovers.</summary>
     public static string KeyOf(FindingView finding) => finding switch
     {
-        { Check: "service" or "stray", Service: { } service } => $"service/{service}",
+        { Check: "service" or "stray", Service: { } service } => KeyOf(service),
         { Code: "node-lost" or "node-offline" or "node-drained", Node: { } node } => KeyOf(node),
         _ => $"{finding.Code}/{finding.Subject}/{finding.Node}/{finding.Service}",
     };
 
     public static string KeyOf(NodeName node) => $"node/{node}";
+
+    public static string KeyOf(ServiceName service) => $"service/{service}";
 }

@@ -30,6 +30,13 @@ internal sealed class IncidentRound(ImmutableDictionary<string, int> before, Clu
             next.AddRange(Begin([.. group], $"{now.UtcDateTime:yyyyMMdd-HHmmss}-{next.Count + 1}") is { } begun ? [begun] : []);
         }
 
+        // A restart ends a problem only with a check that passes.
+        foreach (string key in cluster.Services.Where(service => service.CheckResult == CheckResult.Pending)
+            .Select(service => FindingCodes.KeyOf(service.Name)).Where(before.ContainsKey))
+        {
+            _rounds.TryAdd(key, before[key]);
+        }
+
         return new() { Events = [.. _events], Open = [.. next], Rounds = [.. _rounds] };
     }
 

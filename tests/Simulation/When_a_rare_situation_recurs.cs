@@ -21,6 +21,14 @@ public sealed class When_a_rare_situation_recurs
         11_001_465, "service:s1 is renamed to service:s2", "service:s1 Started -> Recoverable", "service:s1 Recoverable -> Recovering");
 
     [Fact]
+    public void An_operator_restarts_a_service_that_keeps_crashing() => Play(
+        10_000_116, "accepts restart clone:proxy@n2", "clone:proxy@n2 crashed", "alert: clone:proxy@n2");
+
+    [Fact]
+    public void A_fence_by_vote_is_acknowledged_after_its_replica_has_restarted() => Play(
+        13_000_674, "sends Off to the device of n1", "is gone, I looked", "sends On to the device of n1");
+
+    [Fact]
     public void The_server_that_is_fencing_is_fenced_by_force() => Play(
         5_008_254, "quorum 1: sends Off to the device of n2", "operator: fence n1 n1-1 --force",
         "Fencing of node n1 requested (fence1): Success", "n2 is off: Fenced", "n1 is off: Fenced");

@@ -1,7 +1,9 @@
 using Quorate.Contracts;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Scheduler.Core;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Placing;
 
 namespace Quorate.Tests.Simulation.Sites;
 
@@ -68,8 +70,10 @@ internal sealed class AvailabilityJudge(Site site)
         bool mayLoseLease = IsRecent(_of[machine].AbsentAt) || IsRecent(_withoutMajorityAt)
             // A node that could not be fenced learns of its loss only when it reaches a database again.
             || (machine.Lease is { State: LeaseState.Lost } && _of[machine] is { AbsentAt: not Never, DeviceFailedAt: not Never });
+        bool isRequested = _restarted.Remove(service) || site.Cluster.Store.Peek<ServiceRow>(ServiceRow.KeyOf(service))
+            is { Record.Journey: { Intent: Intent.Restart, RequestIds.IsEmpty: false } };
         Require(
-            _restarted.Remove(service) || IsRecent(_of[machine].EvacuatedAt) || IsRecent(_distrustedAt) || (mayLoseLease && !keeps),
+            isRequested || IsRecent(_of[machine].EvacuatedAt) || IsRecent(_distrustedAt) || (mayLoseLease && !keeps),
             $"{machine.Name} stops {service} needlessly{(InMaintenance.Count > 0 ? " in maintenance" : "")}");
     }
 

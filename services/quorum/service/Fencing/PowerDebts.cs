@@ -34,9 +34,12 @@ internal sealed class PowerDebts(IPowerDebtFile file, IFenceAgents agents, Repli
         }
 
         await Task.Delay(ClusterWait, time, cancellation);
-        bool isResumed = view.Membership is { IsQuorate: true };
         foreach (PowerDebt debt in inherited.Intersect(_debts))
         {
+            // The row of a node that is already fenced may know nothing of a power-off by vote.
+            bool isResumed = view.Membership is { IsQuorate: true } membership
+                && !membership.Nodes.Any(node => node.Name.Value == debt.Node && node.State == NodeState.Fenced);
+
             // A forced start deletes the file, because the operator wants those machines to stay off.
             PowerRestoration restoration = new() { IsResumed = isResumed, IsKeptOff = !file.Read().Exists(debt.IsSameOutlet) };
             if (restoration.Decide() == PowerAction.SwitchOn)

@@ -147,7 +147,7 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
         await tab.Page.Locator("main button.danger").EvaluateAsync("button => { button.disabled = false; button.click(); }");
         await tab.PressAsync("Disable", "dialog");
 
-        await tab.ExpectAsync("#result", "takes a token of role operator");
+        await tab.ExpectAsync("#result", "takes a token of role responder");
         Assert.Equal("n1", await OwnerOfAsync("web"));
         await tab.Page.Keyboard.PressAsync("Escape");
         await tab.FollowAsync("Configuration");

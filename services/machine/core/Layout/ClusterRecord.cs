@@ -26,6 +26,8 @@ internal sealed record ClusterRecord
 
     public RotationStep Rotation { get; init; }
 
+    public IdentityStep Identities { get; init; }
+
     /// <summary>The machines that run the control plane, or will. Clients know all of them, so their join restarts nothing.</summary>
     public required IReadOnlyList<string> Servers { get; init; }
 

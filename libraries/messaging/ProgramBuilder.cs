@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
 using Quorate.Hosting.Telemetry;
 
@@ -59,7 +60,7 @@ public static class ProgramBuilder
         prepare(web);
         WebApplication application = web.Build();
         application.MapQuorateHealth(alsoReady);
-        application.MapQuorateMetrics();
+        application.MapQuorateMetrics().AddEndpointFilter(new NodeMetricsAccess(web.Configuration["Quorate:TokensFile"] ?? ""));
         return application;
     }
 

@@ -169,6 +169,7 @@ services:
     volumes:
       - ./deploy/containers/make-database:/docker-entrypoint-initdb.d/make-database.sh:ro,z
       - ./deploy/containers/make-observer.sql:/docker-entrypoint-initdb.d/make-observer.sql:ro,z
+      - ./services/machine/service/Engines/Database/restrict-readers.sql:/restrict-readers.sql:ro,z
       - secrets-postgres:/run/secrets:ro
       - postgres:/var/lib/postgresql/data
     healthcheck:

@@ -4596,7 +4596,7 @@ components:
           description: The configuration version used to count votes. Schedulers resend a newer configuration until the quorum service reports it here.
         configurationDigest:
           type: string
-          description: The digest of that configuration; empty if not reported.
+          description: The digest of that configuration, without its secrets; empty if not reported.
         databaseCreatedAt:
           type: integer
           description: When the database was initialized, in Unix milliseconds. Schedulers ignore memberships from another database, which an earlier cluster may have left on the broker.

@@ -29,7 +29,7 @@ public sealed record MembershipChanged : IEvent
     /// </summary>
     public int ConfigurationVersion { get; init; }
 
-    /// <summary>The digest of that configuration; empty if not reported.</summary>
+    /// <summary>The digest of that configuration, without its secrets; empty if not reported.</summary>
     public string ConfigurationDigest { get; init; } = "";
 
     /// <summary>

@@ -6,7 +6,10 @@ public sealed record ConfigurationView
     /// <summary><c>cluster/@config_version</c>.</summary>
     public required int Version { get; init; }
 
-    /// <summary>SHA-256 of the text's UTF-8 bytes, 64 lower-case hexadecimal digits.</summary>
+    /// <summary>
+    /// SHA-256 of the text's UTF-8 bytes, 64 lower-case hexadecimal digits. If the text has secrets, others than operators get a digest
+    /// that omits them.
+    /// </summary>
     public required string Digest { get; init; }
 
     /// <summary>When it was stored.</summary>

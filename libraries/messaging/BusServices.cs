@@ -40,7 +40,7 @@ public static class BusServices
         services.AddSingleton(provider => new RefusalFilter(
             provider.GetRequiredService<BusConnection>(), provider.GetRequiredService<MessageRaiser>(), component,
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<RefusalFilter>>()));
-        services.AddSingleton<QueryAnswering>();
+        services.AddSingleton<QueryAnswering>().AddSingleton<QueryLanes>();
         services.AddHostedService(static provider => provider.GetRequiredService<BusHostedService>());
         services.AddSingleton(provider => new BusHostedService(
             provider.GetRequiredService<BusConnection>(), provider.GetServices<EndpointRegistration>(), provider.GetRequiredService<MessageRaiser>(), component,

@@ -1,11 +1,15 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
 
 namespace Quorate.Model;
 
 /// <summary>Recognizes and masks passwords and similar values.</summary>
 public static partial class SecretText
 {
+    /// <summary>The attribute of a resource that lists those of its attributes that are secret, whatever their names.</summary>
+    internal const string Mark = "__masked";
+
     private const string Masked = "***";
 
     /// <summary>A shorter secret is masked only as a whole word, because it also occurs inside ordinary words.</summary>
@@ -20,9 +24,18 @@ public static partial class SecretText
             : Embedded().Matches(value).Select(match => match.Groups["secret"].Value.Trim('"', '\''))
                 .SelectMany(secret => new[] { secret, secret.Split(',', ';', '&')[0] });
 
+    /// <summary>The secrets in an attribute of <c>cluster.conf</c>. The <c>token</c> of <c>totem</c> is a time.</summary>
+    public static IEnumerable<string> Of(XAttribute attribute) =>
+        attribute.Parent is not { Name.LocalName: not "totem" } element ? []
+        : MarkedIn(element).Contains(attribute.Name.LocalName) ? [attribute.Value]
+        : Of(attribute.Name.LocalName, attribute.Value);
+
     /// <summary>Masks the known secrets, assignments such as <c>password=x</c>, and credentials in URLs and HTTP headers.</summary>
     public static string Mask(string text, IEnumerable<string> secrets) =>
         Replace(text, secrets.SelectMany(Spellings).Distinct().SelectMany(secret => Occurrences(text, secret)));
+
+    internal static string[] MarkedIn(XElement element) =>
+        element.Attribute(Mark)?.Value.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     internal static bool IsSecret(string name) => SecretName().IsMatch(name) && !IsLocation(name);
 
@@ -63,7 +76,7 @@ public static partial class SecretText
         PlainText.Lines(secret).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             .SelectMany(line => new[] { line, Uri.EscapeDataString(line), line.Replace("'", @"'\''", StringComparison.Ordinal) });
 
-    [GeneratedRegex("passw|passphrase|secret|token|credential|community|(key|(?<!by)pass|pwd?|psk|(^|[_-])(pin|kg))$", Options)]
+    [GeneratedRegex("passw|passphrase|secret|token|credential|community|(key|cookie|(?<!by)pass|pwd?|psk|(^|[_-])(pin|kg))$", Options)]
     private static partial Regex SecretName();
 
     [GeneratedRegex("(file|path|dir|script|timeout)$", Options)]

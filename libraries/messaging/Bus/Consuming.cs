@@ -1,9 +1,12 @@
 using MassTransit;
 using Microsoft.Extensions.DependencyInjection;
+using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Queries;
+using Quorate.Hosting.Refusals;
+using Quorate.Hosting.Replies;
 
 namespace Quorate.Hosting.Bus;
 
@@ -57,9 +60,17 @@ internal static class Consuming
         {
             return;
         }
-        await using AsyncServiceScope scope = services.CreateAsyncScope();
-        QueryAnswering answering = services.GetRequiredService<QueryAnswering>();
-        await answering.AnswerAsync(scope.ServiceProvider.GetRequiredService<THandler>(), context.Message, delivery, context.CancellationToken);
+        (T query, ReplyAddress asker) = (context.Message, delivery.ReplyTo ?? throw new BodyRefusedException(
+            CatalogueMessage.MessageIncomplete, $"{typeof(T).Name}: missing: the property reply_to, which names the reply queue"));
+        await services.GetRequiredService<QueryLanes>()
+            .RunAsync(delivery.User, context.ReceiveContext.Body.Length ?? 0, RespondAsync, context.CancellationToken);
+
+        async Task RespondAsync(CancellationToken cancellation)
+        {
+            await using AsyncServiceScope scope = services.CreateAsyncScope();
+            await services.GetRequiredService<QueryAnswering>()
+                .AnswerAsync(scope.ServiceProvider.GetRequiredService<THandler>(), query, asker, cancellation);
+        }
     }
 
     /// <summary>Notes the type for the point after the acknowledgement, and passes the first point.</summary>

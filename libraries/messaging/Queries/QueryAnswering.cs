@@ -1,11 +1,10 @@
 using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts;
-using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Refusals;
+using Quorate.Hosting.Replies;
 
 namespace Quorate.Hosting.Queries;
 
@@ -14,14 +13,9 @@ internal sealed class QueryAnswering(BusConnection bus, ILogger<QueryAnswering> 
 {
     private static readonly TimeSpan SendWait = TimeSpan.FromSeconds(2);
 
-    public async Task AnswerAsync<T>(IQueryHandler<T> handler, T query, Delivery delivery, CancellationToken cancellationToken)
+    public async Task AnswerAsync<T>(IQueryHandler<T> handler, T query, ReplyAddress asker, CancellationToken cancellationToken)
         where T : class, IQuery
     {
-        if (delivery.ReplyTo is not { } asker)
-        {
-            throw new BodyRefusedException(
-                CatalogueMessage.MessageIncomplete, $"{typeof(T).Name}: missing: the property reply_to, which names the reply queue");
-        }
         object answer = await AnswerAsync(handler, query, cancellationToken);
         try
         {
@@ -30,7 +24,7 @@ internal sealed class QueryAnswering(BusConnection bus, ILogger<QueryAnswering> 
                 logger.AskerIsGone(typeof(T).Name, asker.Address);
             }
         }
-        catch (BusUnavailableException failure)
+        catch (Exception failure) when (failure is BusUnavailableException or InvalidOperationException)
         {
             logger.NotSent(answer.GetType().Name, failure.Message);
         }
@@ -47,7 +41,7 @@ internal sealed class QueryAnswering(BusConnection bus, ILogger<QueryAnswering> 
         {
             return NoAnswer(ResultCode.Again, $"the database is unavailable: {failure.Message}; retry later");
         }
-        catch (Exception failure) when (failure is not BodyRefusedException && !cancellationToken.IsCancellationRequested)
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             logger.QueryBroke(failure, typeof(T).Name);
             return NoAnswer(ResultCode.Fail, $"the query failed: {failure.Message}. This is a defect; report it with the scheduler logs");

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using Quorate.Contracts;
 using Quorate.Model.Domains;
 using Quorate.Model.Fencing;
@@ -20,6 +21,10 @@ public sealed record ClusterConfiguration
 
     /// <summary>SHA-256 of the text's UTF-8 bytes, 64 lower-case hexadecimal digits.</summary>
     public required string Digest { get; init; }
+
+    /// <summary>The digest that readers see. It is <see cref="Digest"/> unless that would let them test guesses of a secret.</summary>
+    [AllowNull]
+    public string PublicDigest { get => field ?? Digest; init; }
 
     /// <summary>In document order, names unique.</summary>
     public required ImmutableArray<ClusterNode> Nodes { get; init; }

@@ -80,6 +80,7 @@ public static class ClusterConfigurationReader
             ClusterName = ClusterName(root, problems),
             Version = Version(root, problems),
             Digest = digest,
+            PublicDigest = Editing.SecretGuesses.DigestWithoutSecrets(root),
             Nodes = nodes,
             Quorum = QuorumReader.Read(root, nodes, hasServices: !services.IsEmpty, problems),
             Fencing = FencingReader.Settings(root, problems),

@@ -16,7 +16,7 @@ public static class ClusterSchema
     public static ImmutableArray<string> TreeAttributes { get; } =
     [
         "__independent_subtree", "__max_restarts", "__restart_expire_time", "__max_failures", "__failure_expire_time",
-        "__enforce_timeouts", "__trust_stop",
+        "__enforce_timeouts", "__trust_stop", SecretText.Mark,
     ];
 
     /// <summary>The override of an action, below a resource.</summary>

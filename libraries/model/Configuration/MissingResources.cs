@@ -80,7 +80,7 @@ internal static class MissingResources
 
     private static bool MayBeShown(XAttribute attribute) =>
         attribute.Parent is { } element && !FenceElements.Contains(element)
-        && !SecretText.Of(attribute.Name.LocalName, attribute.Value).Any();
+        && !SecretText.Of(attribute).Any();
 
     private static bool IsLoaded(XElement element) => element.Annotation<ResourceDefinition>() is not null;
 

@@ -119,6 +119,7 @@ internal sealed class ResourceAttributeCheck(ResourceTypeCatalog types, ProblemL
     private static string? WhyUnusedInTree(XElement element, string name, Place place) => (place, name) switch
     {
         (Place.Shared, "__trust_stop") => null,
+        (_, SecretText.Mark) => WhyUnused(element, parameter: null, place),
         (Place.Defaults or Place.Shared, _) => "it is read only where a service uses the resource",
         _ when !IsSet(element, name) => null,
         (Place.Root, "__independent_subtree") => "it applies to resources inside a service",

@@ -67,6 +67,7 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
             ? new(type, attributes[type.Primary.Name], attributes.ToImmutable(), Overridden(element, type), isShared, ProblemList.LineOf(element))
             {
                 Defaulted = [.. defaulted],
+                Masked = [.. SecretText.MarkedIn(element)],
             }
             : null;
     }

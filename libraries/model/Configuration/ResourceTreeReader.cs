@@ -92,6 +92,8 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
             Actions = definition.Actions,
             EnforceTimeouts = element.Text("__enforce_timeouts") is { } text ? BooleanText.Parse(text) ?? false : null,
             TrustsStop = TrustsStop(element) ?? definition.TrustsStop,
+            MaskedValues = definition.Masked.IsEmpty
+                ? null : definition.Masked.Select(attributes.GetValueOrDefault).OfType<string>().ToArray(),
             Independence = independence,
             InlineRestarts = independence == Independence.None ? null : WindowOf(element, "__max_restarts", "__restart_expire_time"),
             ToleratedFailures = WindowOf(element, "__max_failures", "__failure_expire_time"),

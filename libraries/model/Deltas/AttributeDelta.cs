@@ -12,10 +12,13 @@ public sealed record AttributeDelta(string Name, string? Before, string? After, 
     /// <summary>What stands in the name of an attribute whose value must not be shown, as in what fence agents print.</summary>
     private static readonly string[] Secrets = ["passw", "secret", "token", "key", "community", "pin"];
 
+    /// <summary>True if <c>__masked</c> names it, before or after.</summary>
+    internal bool IsMasked { get; init; }
+
     /// <summary>The difference in words, without secrets: <c>device was "/dev/a", now "/dev/b"</c>.</summary>
     public string Text => (Before, After) switch
     {
-        _ when Array.Exists(Secrets, word => Name.Contains(word, StringComparison.OrdinalIgnoreCase)) => $"{Name} changed",
+        _ when IsMasked || Array.Exists(Secrets, word => Name.Contains(word, StringComparison.OrdinalIgnoreCase)) => $"{Name} changed",
         _ when SecretText.Of(Name, Before ?? "").Concat(SecretText.Of(Name, After ?? "")).Any() => $"{Name} changed",
         (null, _) => $"{Name}=\"{Shown(After)}\" was added",
         (_, null) => $"{Name}=\"{Shown(Before)}\" was removed",

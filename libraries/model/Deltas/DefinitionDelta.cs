@@ -42,7 +42,10 @@ public sealed record DefinitionDelta(DeltaKind Kind, ResourceDefinition? Before,
             .. before.Attributes.Keys.Union(after.Attributes.Keys, StringComparer.Ordinal)
                 .Order(StringComparer.Ordinal)
                 .Select(name => new AttributeDelta(
-                    name, before.Attributes.GetValueOrDefault(name), after.Attributes.GetValueOrDefault(name), IsReconfigurable(after.Type, name)))
+                    name, before.Attributes.GetValueOrDefault(name), after.Attributes.GetValueOrDefault(name), IsReconfigurable(after.Type, name))
+                {
+                    IsMasked = before.Masked.Contains(name) || after.Masked.Contains(name),
+                })
                 .Where(attribute => attribute.Before != attribute.After),
         ];
         DeltaKind kind = attributes.IsEmpty ? DeltaKind.Same

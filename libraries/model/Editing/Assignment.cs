@@ -8,6 +8,9 @@ namespace Quorate.Model.Editing;
 /// <param name="Value">Null removes the attribute.</param>
 public sealed record Assignment(string Name, string? Value)
 {
+    /// <summary>True if readers must not see the value, even if the attribute's name does not suggest a secret.</summary>
+    public bool IsSecret { get; init; }
+
     /// <summary>Applies assignments to an element. Returns the first refusal, or null.</summary>
     internal static string? Apply(XElement element, IEnumerable<Assignment> assignments) =>
         assignments.Select(assignment => assignment.Apply(element)).FirstOrDefault(refusal => refusal is not null);
@@ -39,6 +42,12 @@ public sealed record Assignment(string Name, string? Value)
         }
 
         element.SetAttributeValue(name, Value);
+        // The options of fence devices are never shown.
+        if (IsSecret && element.Ancestors("rm").Any() && !SecretText.IsSecret(attribute))
+        {
+            element.SetAttributeValue(SecretText.Mark, string.Join(' ', SecretText.MarkedIn(element).Union([attribute])));
+        }
+
         return null;
     }
 }

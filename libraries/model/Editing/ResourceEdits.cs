@@ -62,6 +62,7 @@ public static class ResourceEdits
         XElement definition = element.Definition();
         (XElement Service, XElement Reference)[] uses = definition.Uses();
         ILookup<bool, Assignment> ofReference = assignments.ToLookup(assignment => element != definition
+            && assignment.Name != SecretText.Mark
             && (assignment.Name == "ref" || assignment.Name.StartsWith("__", StringComparison.Ordinal)
                 || (assignment.Value is null && element.Attribute(XNamespace.None + assignment.Name) is not null)));
         if (element != definition && ofReference[false].Any())

@@ -21,6 +21,9 @@ public sealed record ResourceDefinition(
     /// <summary><c>__trust_stop</c> on the definition; a reference may override it.</summary>
     public bool TrustsStop { get; init; }
 
+    /// <summary>The attributes that <c>__masked</c> names.</summary>
+    internal ImmutableArray<string> Masked { get; init; } = [];
+
     /// <summary>The attributes that neither the element nor <c>resource-defaults</c> sets.</summary>
     internal ImmutableArray<string> Defaulted { get; init; } = [];
 }

@@ -31,6 +31,10 @@ public sealed record ResourceNode
     /// <summary><c>__trust_stop</c>: a stop that returns 0 counts as verified, without a status check.</summary>
     public bool TrustsStop { get; init; }
 
+    /// <summary>The values of the attributes that <c>__masked</c> names; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? MaskedValues { get; init; }
+
     /// <summary>What a failure in it, or below it, may cost; never set at the root of a service.</summary>
     public Independence Independence { get; init; }
 

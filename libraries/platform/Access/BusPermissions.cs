@@ -60,9 +60,10 @@ public static class BusPermissions
         {
             string[] temporary = [UnnamedQueues, ResponseQueues];
             string requests = Pattern(prefix, [own, .. published], temporary);
-            string written = party == BusParty.Responder
-                ? Pattern(prefix, [own, .. published, Literal(QueueNames.SchedulerResponders)], temporary) : requests;
-            return new BusGrant(NameOf(party, node), requests, written, Pattern(prefix, [own, .. heard], temporary));
+            (string declared, string written) = party != BusParty.Responder ? (requests, requests) : (
+                Pattern(prefix, [own], temporary),
+                Pattern(prefix, [own, .. published, Literal(QueueNames.SchedulerResponders)], temporary));
+            return new BusGrant(NameOf(party, node), declared, written, Pattern(prefix, [own, .. heard], temporary));
         }
         string[] mine = [own, Probes, Faults];
         string[] sentTo = party switch

@@ -52,8 +52,9 @@ public static class BusTraffic
         nameof(ServiceTransitioned) => Event(nameof(ServiceTransitioned), [Scheduler], []),
         nameof(MessageRaised) => Event(nameof(MessageRaised), [Quorum, Scheduler, Executor, Rmtab], [Scheduler]),
         nameof(ServiceStatusFailed) => Event(nameof(ServiceStatusFailed), [Executor], [Scheduler]),
-        nameof(OperationEnded) => Event(nameof(OperationEnded), [Executor], [Scheduler]),
 
+        // No event for everybody: its facts hold a digest of a check's URL, against which a password could be guessed.
+        nameof(OperationEnded) => Published(nameof(OperationEnded), [Executor], [Scheduler]),
         nameof(NodeHeartbeat) => Published(nameof(NodeHeartbeat), [Executor], [Quorum]),
         nameof(NodeInventory) => Published(nameof(NodeInventory), [Executor], [Scheduler]),
         nameof(RequestConfiguration) => Published(nameof(RequestConfiguration), [Executor], [Scheduler]),

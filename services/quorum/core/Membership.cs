@@ -38,11 +38,14 @@ public static class Membership
             IsMaintenance = arbiter.IsMaintenance,
             IsLocked = arbiter.IsLocked,
             ConfigurationVersion = situation.Configuration.Version,
-            ConfigurationDigest = situation.Configuration.Digest,
+            ConfigurationDigest = situation.Configuration.PublicDigest,
             FenceWarnings = situation.FenceWarnings.IsEmpty ? null : situation.FenceWarnings,
             Nodes = MembersOf(situation, arbiter),
         };
-        ImmutableArray<string> changes = ChangesBetween(situation.Previous, next);
+        // A replica of 0.5.0 reports the digest of the text. If that counted as a change, the two would take turns to undo each other's.
+        MembershipChanged? previous = situation.Previous is { } stored && stored.ConfigurationDigest == situation.Configuration.Digest
+            ? stored with { ConfigurationDigest = next.ConfigurationDigest } : situation.Previous;
+        ImmutableArray<string> changes = ChangesBetween(previous, next);
         return changes.IsEmpty
             ? null
             : new MembershipTransition(arbiter, next, hasFormed, situation.Arbiter.IsQuorate && !isQuorate, string.Join("; ", changes));

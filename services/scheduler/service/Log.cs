@@ -119,4 +119,7 @@ internal static partial class Log
         Message = "No privilege to create the role quorate_reader. To allow SQL read access, run as the database administrator: "
             + "CREATE ROLE quorate_reader NOLOGIN; then restart a scheduler (docs/sql.md)")]
     public static partial void ReaderRoleMissing(this ILogger logger);
+
+    [LoggerMessage(EventId = 1242, Level = LogLevel.Information, Message = "Cannot check the sessions of SQL readers: {Error}")]
+    public static partial void ReadersNotLimited(this ILogger logger, string error);
 }

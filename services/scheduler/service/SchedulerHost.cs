@@ -69,6 +69,7 @@ public static class SchedulerHost
         // Most generators of clients cannot read the framework's default, OpenAPI 3.2.
         services.AddOpenApi(static openApi =>
             openApi.AddOperationTransformer<ApiDescription>().OpenApiVersion = Microsoft.OpenApi.OpenApiSpecVersion.OpenApi3_1);
+        services.AddHostedService<ReaderWatch>(); // before the migrations, which a reader could block
         services.AddQuorateDatabase(options, SchedulerSchema.Owner, SchedulerSchema.Migrations, database);
         services.AddQuoratePostgresMigrations(EventOrdering.Owner, EventOrdering.Migrations);
         services.AddHostedService<SqlInterface>();
@@ -195,6 +196,7 @@ public static class SchedulerHost
             .UnboundHandler<NodeReportConsumer, AttributesReported>());
         services.AddQuorateEndpoint(QueryQueue, static endpoint => endpoint
             .Hints()
+            .Bounds(prefetch: 32, concurrency: 32) // more than the lanes of all roles can occupy
             .BindsWhenPossible(typeof(GetCluster), typeof(GetService), typeof(GetHistory)) // observers can delete these exchanges
             .Query<BusQueries, GetCluster>()
             .Query<BusQueries, GetService>()

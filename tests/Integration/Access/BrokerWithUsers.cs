@@ -128,6 +128,12 @@ public sealed class BrokerWithUsers : IAsyncLifetime
         response.EnsureSuccessStatusCode();
     }
 
+    internal async Task<JsonElement> ReadAsync(string route)
+    {
+        using HttpClient http = ConnectToManagement();
+        return await http.GetFromJsonAsync<JsonElement>($"/api/{route}");
+    }
+
     private HttpClient ConnectToManagement() => new()
     {
         BaseAddress = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{_managementPort}")),

@@ -11,7 +11,7 @@ namespace Quorate.Tests.Integration.Access;
 [Trait("Level", "2")]
 public sealed class When_an_observer_guesses_a_secret(BrokerWithUsers broker)
 {
-    private static readonly string[] Places = ["FENCE", "ADDRESS", "OPTION", "URL"];
+    private static readonly string[] Places = ["FENCE", "ADDRESS", "OPTION", "URL", "MARKED"];
 
     [Fact]
     public async Task A_simulation_responds_alike_to_the_right_guess_and_a_wrong_one()
@@ -25,6 +25,9 @@ public sealed class When_an_observer_guesses_a_secret(BrokerWithUsers broker)
             Assert.Equal(await SimulateAsync(reader, Text(3)), await SimulateAsync(reader, Text(3, wrong: place)));
             Assert.NotEqual(await SimulateAsync(admin, Text(3)), await SimulateAsync(admin, Text(3, wrong: place)));
         }
+
+        static string Unmarked(string text) => text.Replace("__masked=\"dsn\"", "", StringComparison.Ordinal);
+        Assert.Equal(await SimulateAsync(reader, Unmarked(Text(3))), await SimulateAsync(reader, Unmarked(Text(3, wrong: "MARKED"))));
     }
 
     [Fact]
@@ -99,7 +102,8 @@ public sealed class When_an_observer_guesses_a_secret(BrokerWithUsers broker)
           <fencedevices><fencedevice name="bmc" agent="fence_dummy" passwd="FENCE" ip="ADDRESS"/></fencedevices>
           <rm>
             <service name="web" autostart="0">
-              <ocf agent="heartbeat:Dummy" name="app" options="user=a,password=OPTION,ro" url="amqp://app:URL@mq/"/>
+              <ocf agent="heartbeat:Dummy" name="app" options="user=a,password=OPTION,ro" url="amqp://app:URL@mq/"
+                   dsn="MARKED" __masked="dsn"/>
             </service>
           </rm>
         </cluster>

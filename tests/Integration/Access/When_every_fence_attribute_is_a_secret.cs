@@ -7,6 +7,7 @@ using Dapper;
 using Microsoft.AspNetCore.Builder;
 using Npgsql;
 using Quorate.Contracts;
+using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
 using Quorate.Tests.Integration.Alerts;
 using Quorate.Tests.Integration.Engines;
@@ -83,6 +84,12 @@ public sealed class When_every_fence_attribute_is_a_secret(BrokerWithUsers broke
         Assert.All(seen, source => Assert.True(Quotes(source.Value), $"{source.Key} does not show the agent's output"));
         Assert.All(["HTTP", "SQL", "bus"], source => Assert.Contains("not well-formed XML", seen[source], StringComparison.Ordinal));
         Assert.All(seen, source => Assert.DoesNotContain(Secret[1..], source.Value, StringComparison.OrdinalIgnoreCase));
+
+        // Against the digest of the text, a reader could test guesses.
+        string digest = (await writer.GetFromJsonAsync<ConfigurationView>("/api/config"))!.Digest;
+        Assert.All(["HTTP", "SQL", "bus"], source => Assert.Contains("configurationDigest", seen[source], StringComparison.Ordinal));
+        Assert.All(seen, source => Assert.DoesNotContain(digest[..12], source.Value, StringComparison.Ordinal));
+        await Assert.AllAsync(["cluster", "status", "config/history"], route => UntilAsync(writer, route, digest));
     }
 
     private static bool Quotes(string text) => text.Contains($"exit status 1: {Printed}", StringComparison.Ordinal);

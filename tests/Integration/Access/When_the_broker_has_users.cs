@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Access;
@@ -86,8 +87,47 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
         await using AmqpUser person = await AmqpUser.ConnectAsync(broker.AddressOf(user, VirtualHost));
 
         await Assert.AllAsync(BusTraffic.Messages(), async type => Assert.Equal(
-            type.IsAssignableTo(typeof(IQuery)) || (user == "operator" && type.IsAssignableTo(typeof(ICommand))),
+            (user != "responder" && type.IsAssignableTo(typeof(IQuery))) || (user == "operator" && type.IsAssignableTo(typeof(ICommand))),
             await person.MayAsync(channel => channel.ExchangeDeclareAsync(BrokerWithUsers.Prefix + type.Name, "fanout", durable: true))));
+    }
+
+    [Theory]
+    [InlineData("matrix", "observer")]
+    [InlineData("cluster", "responder")]
+    public async Task A_queue_is_bounded_whatever_it_asks_for(string virtualHost, string user)
+    {
+        const int BytesMax = 32 << 20, Bytes = 4 << 20;
+        await using AmqpUser reader = await AmqpUser.ConnectAsync(broker.AddressOf(user, virtualHost));
+        string name = $"{BrokerWithUsers.Prefix}{user}.{Guid.NewGuid():N}";
+
+        Assert.True(await reader.MayAsync(async channel =>
+        {
+            await channel.ExchangeDeclareAsync(name, "fanout", autoDelete: true);
+            await channel.QueueDeclareAsync(name, durable: false, exclusive: true, autoDelete: true, new Dictionary<string, object?>
+            {
+                ["x-max-length-bytes"] = 10 * BytesMax,
+            });
+            await channel.QueueBindAsync(name, name, "");
+            for (int sent = 0; sent <= BytesMax; sent += Bytes)
+            {
+                await channel.BasicPublishAsync(name, "", new byte[Bytes]);
+            }
+
+            Assert.Equal(BytesMax / Bytes, (int)await channel.MessageCountAsync(name));
+        }));
+    }
+
+    [Fact]
+    public async Task Only_readers_have_a_limit_of_connections_and_channels()
+    {
+        JsonElement users = await broker.ReadAsync("users");
+
+        Assert.Equal(
+            ["observer 200 2000", "responder 200 2000"],
+            from user in users.EnumerateArray()
+            let limits = user.GetProperty("limits")
+            where limits.ValueKind == JsonValueKind.Object && limits.TryGetProperty("max-connections", out _)
+            select $"{user.GetProperty("name")} {limits.GetProperty("max-connections")} {limits.GetProperty("max-channels")}");
     }
 
     /// <summary>It goes to the queue that a person named, and has no exchange of its own.</summary>

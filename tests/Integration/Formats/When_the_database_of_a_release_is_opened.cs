@@ -11,6 +11,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service;
+using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Events;
 using Quorate.Scheduler.Service.Store;
 using Quorate.Tests.Integration.Engines;
@@ -121,7 +122,12 @@ public sealed class When_the_database_of_a_release_is_opened(RealEngines engines
         Compare(fixture.ReportedList("services"), "services", "name", "state", "owner", "lastOwner:last_owner", "epoch", "flags");
         Compare(history, "transitions", "id", "from:from_state", "to:to_state", "owner", "epoch", "reason", "cause");
         Compare(fixture.Reported["operations"].AsArray(), "operations", "operation", "command", "service", "node", "code", "reasons");
-        Compare(fixture.Reported["config/history"].AsArray(), "configurations", "version", "digest", "isInForce:is_in_force");
+        Compare(fixture.Reported["config/history"].AsArray(), "configurations", "version", "isInForce:is_in_force");
+        // The configurations have fence passwords, so readers get other digests.
+        Assert.Equal(
+            (await connection.QueryAsync<StoredConfiguration>("SELECT text FROM scheduler_configuration"))
+                .Select(stored => stored.Read()?.PublicDigest).Order(),
+            Lines(views["configurations"], "digest").Order());
         Compare(fixture.Reported.GetValueOrDefault("attributes")?.AsArray() ?? [], "attributes", "node", "name", "value");
         Assert.NotEmpty(views["events"]);
 

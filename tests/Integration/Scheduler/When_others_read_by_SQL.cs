@@ -137,10 +137,8 @@ public sealed class When_others_read_by_SQL(RealEngines servers) : A_scheduler(s
     }
 
     /// <summary>Locks by name are anybody's in PostgreSQL: a reader could keep the schedulers from placing services.</summary>
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task After_the_setup_or_the_documented_statement_nobody_else_takes_the_schedulers_locks(bool isInstalled)
+    [Fact]
+    public async Task After_the_documented_statement_nobody_else_takes_the_schedulers_locks()
     {
         const string Take = "SELECT pg_try_advisory_lock(1)";
         await StartAsync("""<service name="web" domain="order"/>""");
@@ -150,8 +148,7 @@ public sealed class When_others_read_by_SQL(RealEngines servers) : A_scheduler(s
         {
             Assert.True((bool?)await before.ExecuteScalarAsync());
         }
-        string advice = isInstalled ? Machine.Service.Engines.Database.ReaderLocks.Statement
-            : $"DO $${(await File.ReadAllTextAsync(DocumentPath())).Split("DO $$")[1].Split("```")[0]}";
+        string advice = $"DO $${(await File.ReadAllTextAsync(DocumentPath())).Split("DO $$")[1].Split("```")[0]}";
 
         await Cluster.ExecuteAsync(advice.Replace("quorate_writer", "CURRENT_USER", StringComparison.Ordinal));
 
@@ -261,7 +258,7 @@ public sealed class When_others_read_by_SQL(RealEngines servers) : A_scheduler(s
         return Path.Combine(folder?.FullName ?? ".", "docs", "sql.md");
     }
 
-    private static Func<EnginesUnderTest, Task> UseAsync(string setting) => engines =>
+    internal static Func<EnginesUnderTest, Task> UseAsync(string setting) => engines =>
     {
         engines.Options.Database = setting;
         return Task.CompletedTask;

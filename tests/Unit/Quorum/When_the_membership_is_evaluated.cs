@@ -24,6 +24,16 @@ public sealed class When_the_membership_is_evaluated
     }
 
     [Fact]
+    public void It_names_the_public_digest_and_accepts_the_other_from_an_older_replica()
+    {
+        ClusterConfiguration secret = Three with { PublicDigest = "public" };
+        MembershipTransition first = Cluster.Evaluate(ArbiterState.New, null, null, secret)!;
+
+        Assert.Equal("public", first.Membership.ConfigurationDigest);
+        Assert.Null(Cluster.Evaluate(first.Arbiter, first.Membership with { ConfigurationDigest = secret.Digest }, null, secret));
+    }
+
+    [Fact]
     public void Quorum_forms_at_once_when_all_are_present()
     {
         MembershipTransition? next = Cluster.Evaluate(ArbiterState.New, null, TimeSpan.Zero, Three, [.. All.Select(Unleased)]);

@@ -116,8 +116,8 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
 
     private static Assignment ReadSecret(string word) => word.Split('=', 2) switch
     {
-        [[_, ..] attribute] => new(attribute, SecretInput.Read(attribute, SecretInput.StandardInput)),
-        [[_, ..] attribute, var file] => new(attribute, SecretInput.Read(attribute, file)),
+        [[_, ..] attribute] => new(attribute, SecretInput.Read(attribute, SecretInput.StandardInput)) { IsSecret = true },
+        [[_, ..] attribute, var file] => new(attribute, SecretInput.Read(attribute, file)) { IsSecret = true },
         _ => throw new InvalidDataException("--secret takes NAME or NAME=FILE"),
     };
 }

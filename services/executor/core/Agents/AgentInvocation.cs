@@ -32,6 +32,10 @@ public sealed record AgentInvocation
     /// <summary>Variables whose names begin with <c>OCF_</c>; the guard refuses any other and adds the machine's own (PATH, HA_RSCTMP...).</summary>
     public required ImmutableSortedDictionary<string, string> Environment { get; init; }
 
+    /// <inheritdoc cref="ResourceNode.MaskedValues"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? MaskedValues { get; init; }
+
     /// <summary>On a probe of a resource with <c>__trust_stop</c>: the guard skips the agent unless the resource is started.</summary>
     public bool TrustsStop { get; init; }
 

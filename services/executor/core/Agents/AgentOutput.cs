@@ -28,7 +28,7 @@ public sealed record AgentOutput(ImmutableArray<string> Stdout, ImmutableArray<s
     /// <summary>The secrets among the parameters of an invocation.</summary>
     public static IEnumerable<string> SecretsOf(AgentInvocation run) => run.Environment
         .Where(variable => variable.Key.StartsWith(ParameterPrefix, StringComparison.Ordinal))
-        .SelectMany(variable => SecretText.Of(variable.Key[ParameterPrefix.Length..], variable.Value));
+        .SelectMany(variable => SecretText.Of(variable.Key[ParameterPrefix.Length..], variable.Value)).Concat(run.MaskedValues ?? []);
 
     /// <summary>Extracts the output of a result. Lines are shortened after masking, so that no part of a secret remains.</summary>
     public static AgentOutput Of(AgentResult result, IReadOnlyCollection<string> secrets)

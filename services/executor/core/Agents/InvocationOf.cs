@@ -46,6 +46,7 @@ public static class InvocationOf
             HasPacemakerEnvironment = AgentCall.HasPacemakerEnvironment(node),
             HasTools = AgentCall.HasTools(node),
             Environment = EnvironmentOf(node, agent, called, depth, interval, timeout),
+            MaskedValues = node.MaskedValues,
             TimeoutMilliseconds = timeout,
             TrustsStop = node.TrustsStop && action == MonitorAction && interval == TimeSpan.Zero,
         };

@@ -1,23 +1,18 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Quorate.Contracts;
 using Quorate.Machine.Core.Repair;
 
 namespace Quorate.Machine.Core.Brokers;
 
-/// <summary>The queues that operators and observers have declared, from <c>rabbitmqctl list_queues</c>.</summary>
+/// <summary>The queues that people's programs have declared, from <c>rabbitmqctl list_queues</c>.</summary>
 internal sealed partial class SubscriberQueues(IEnumerable<JsonNode> listed)
 {
     /// <summary>The columns that are needed.</summary>
     public static readonly string[] Columns = ["name", "messages", "message_bytes", "consumers", "arguments"];
 
-    /// <summary>The arguments of rabbitmqctl that bound the queues. An operator policy also overrides a higher limit of a queue.</summary>
-    public static readonly string[] Bounding =
-    [
-        "set_operator_policy", "--apply-to", "queues", "quorate-subscribers", Names,
-        $$"""{"max-length":{{MessagesMax}},"max-length-bytes":{{BytesMax}}}""",
-    ];
-
-    private const string Names = @"^(operator\.|observer\.|amq\.gen)|_bus_";
+    private const string Named = @"(operator|observer|responder)\.";
+    private const string Unnamed = @"^amq\.gen|_bus_";
     private const long MessagesMax = 10_000;
     private const long BytesMax = 32 << 20;
 
@@ -31,7 +26,25 @@ internal sealed partial class SubscriberQueues(IEnumerable<JsonNode> listed)
     private readonly JsonNode[] _queues =
         [.. listed.Where(queue => Subscriber().IsMatch($"{queue["name"]}")).OrderBy(queue => $"{queue["name"]}", StringComparer.Ordinal)];
 
-    public bool IsEmpty => _queues.Length == 0;
+    /// <summary>
+    /// Bounds the queues that people's programs declare or fill, because a broker without memory blocks every publisher. An operator
+    /// policy also overrides a higher limit of a queue. It gives way to one of the administrator's.
+    /// </summary>
+    public static JsonObject Policy(string virtualHost, string prefix)
+    {
+        string requests = $"{Regex.Escape(QueueNames.SchedulerQueries)}$|{Regex.Escape(QueueNames.SchedulerResponders)}$";
+        return new()
+        {
+            ["vhost"] = virtualHost, ["component"] = "operator_policy", ["name"] = $"{prefix}quorate-subscribers",
+            ["value"] = new JsonObject
+            {
+                // A prefix means that the virtual host is shared, so that a queue without it can be anybody's.
+                ["pattern"] = $"^{Regex.Escape(prefix)}({Named}|{requests})" + (prefix.Length == 0 ? $"|{Unnamed}" : ""),
+                ["apply-to"] = "queues", ["priority"] = -1,
+                ["definition"] = new JsonObject { ["max-length"] = MessagesMax, ["max-length-bytes"] = BytesMax },
+            },
+        };
+    }
 
     public ServerProblem[] Problems(string server) =>
         [.. _queues.Select(queue => ProblemOf(queue, server)).OfType<ServerProblem>().Take(ProblemsMax)];
@@ -60,6 +73,6 @@ internal sealed partial class SubscriberQueues(IEnumerable<JsonNode> listed)
     /// <summary>A count that the queue does not have, as while it is down, is an empty text.</summary>
     private static long? Number(JsonNode? value) => value is JsonValue plain && plain.TryGetValue(out long number) ? number : null;
 
-    [GeneratedRegex(Names)]
+    [GeneratedRegex($"^{Named}|{Unnamed}")]
     private static partial Regex Subscriber();
 }

@@ -75,6 +75,7 @@ internal static class EngineFiles
                 {settings.BrokerTick}
                 # A disk alarm would block the publishers on every broker. quorate-repair reports the disk, and stops only this broker.
                 disk_free_limit.absolute = 0
+                max_message_size = 33554432
                 {EngineSettings.RaftLimit}
                 log.channel.level = error
                 log.connection.level = error

@@ -80,6 +80,9 @@ internal sealed class EngineSettings(TimeSpan lease, bool awaitsFencing = false)
         ["postgresql/parameters/max_connections"] = 300,
         ["postgresql/parameters/max_slot_wal_keep_size"] = "4GB",
 
+        // A reader's transaction on a standby holds up the replay, and so a promotion, for this long.
+        ["postgresql/parameters/max_standby_streaming_delay"] = "2s",
+
         // After a crash, a flush of each data file takes minutes on a busy disk.
         ["postgresql/parameters/recovery_init_sync_method"] = "syncfs",
         ["postgresql/parameters/wal_keep_size"] = $"{WalKeptMegabytes}MB",

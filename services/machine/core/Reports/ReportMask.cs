@@ -14,7 +14,7 @@ internal sealed partial class ReportMask(IEnumerable<string> configurations, str
 
     private readonly string[] _secrets =
     [
-        .. configurations.SelectMany(text => Parse(text)?.DescendantsAndSelf().Attributes() ?? []).SelectMany(SecretsOf)
+        .. configurations.SelectMany(text => Parse(text)?.DescendantsAndSelf().Attributes() ?? []).SelectMany(SecretText.Of)
             .Concat(from setting in Setting().Matches(environment)
                     let value = setting.Groups["value"].Value.Trim('"', '\'', ' ', '\r')
                     // The path of a webhook's URL is its password.
@@ -44,14 +44,11 @@ internal sealed partial class ReportMask(IEnumerable<string> configurations, str
         root.DescendantNodes().Where(node => node is not XElement).Remove();
         foreach (XAttribute attribute in root.DescendantsAndSelf().Attributes())
         {
-            attribute.Value = SecretsOf(attribute).Contains(attribute.Value) ? Masked : Text(attribute.Value);
+            attribute.Value = SecretText.Of(attribute).Contains(attribute.Value) ? Masked : Text(attribute.Value);
         }
 
         return $"{root}\n";
     }
-
-    private static IEnumerable<string> SecretsOf(XAttribute attribute) =>
-        attribute.Parent?.Name == "totem" ? [] : SecretText.Of(attribute.Name.LocalName, attribute.Value);
 
     private static XElement? Parse(string text)
     {

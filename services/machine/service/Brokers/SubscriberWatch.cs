@@ -5,7 +5,7 @@ using Quorate.Machine.Service.Engines.Broker;
 
 namespace Quorate.Machine.Service.Brokers;
 
-/// <summary>Bounds the queues of other programs on the active broker, and reports those that are full or abandoned.</summary>
+/// <summary>Reports the queues of other programs on the active broker that are full or abandoned.</summary>
 internal sealed class SubscriberWatch(LocalMachine machine)
 {
     /// <summary>A listing costs half a second of processor time.</summary>
@@ -13,7 +13,6 @@ internal sealed class SubscriberWatch(LocalMachine machine)
 
     private volatile ServerProblem[] _problems = [];
     private bool _hasWaited;
-    private bool _isBounded;
 
     public ServerProblem[] Problems => _problems;
 
@@ -27,9 +26,5 @@ internal sealed class SubscriberWatch(LocalMachine machine)
         RabbitCluster broker = new(machine);
         SubscriberQueues queues = new(isDue ? await broker.TryListQueuesAsync(SubscriberQueues.Columns) : Array.Empty<JsonNode>());
         _problems = queues.Problems(machine.Node);
-
-        // Without a bound, a queue can fill the broker's memory, which blocks every publisher. RabbitMQ 3.10 cannot list a queue's policy.
-        await (queues.IsEmpty || _isBounded ? Task.CompletedTask : broker.RunAsync(SubscriberQueues.Bounding));
-        _isBounded = !queues.IsEmpty;
     }
 }

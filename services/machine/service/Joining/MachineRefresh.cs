@@ -122,7 +122,7 @@ internal static class MachineRefresh
 
         try
         {
-            await (cluster.RunsDatabase(state.Node) ? ReaderLocks.ReserveAsync(machine) : Task.CompletedTask);
+            await (cluster.RunsDatabase(state.Node) ? ReaderRestrictions.ApplyAsync(machine) : Task.CompletedTask);
         }
         catch (Exception failure) when (Failure.IsExpected(failure))
         {

@@ -43,7 +43,7 @@ internal sealed class ClusterQueries(
                 IsMaintenance = membership?.IsMaintenance ?? false,
                 IsLocked = membership?.IsLocked ?? false,
                 ConfigurationVersion = current.Version,
-                ConfigurationDigest = current.Digest,
+                ConfigurationDigest = current.PublicDigest,
                 ConfirmedAt = confirmedAt,
                 Nodes = Nodes(current, membership),
                 Services = [.. services.Select(service => View(service, hosts, membership)).Concat(unreadable)

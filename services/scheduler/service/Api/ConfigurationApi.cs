@@ -38,6 +38,12 @@ internal static class ConfigurationApi
         : command.Text.Contains('\0', StringComparison.Ordinal) ? "the file contains a NUL character"
         : null;
 
+    /// <summary>An operator may read the text, and so gets its digest.</summary>
+    public static ClusterView ForCaller(ClusterView cluster, HttpContext http) =>
+        http.RequestServices.GetRequiredService<ConfigurationHolder>().Current is var active
+        && http.User.IsInRole(ApiRole.Operator) && active.PublicDigest == cluster.ConfigurationDigest
+            ? cluster with { ConfigurationDigest = active.Digest } : cluster;
+
     private static void MapApply(RouteGroupBuilder api, string path, string summary) => api.MapPost(path, PostAsync)
         .WithSummary(summary).AnswersCommand()
         .HasBody<ConfigurationRequest>("The file itself, or this JSON object. An option may be in the object or in the query.")
@@ -65,7 +71,7 @@ internal static class ConfigurationApi
     }
 
     private static async Task<Results<Ok<IReadOnlyList<ConfigurationView>>, BadRequest<ProblemDetails>>> GetHistoryAsync(
-        UnitOfWorkFactory units, CancellationToken ct, string? last = null)
+        HttpContext http, UnitOfWorkFactory units, CancellationToken ct, string? last = null)
     {
         if (ApiInput.NumberOf(last, HistoryRowsMax) is not { } rows)
         {
@@ -74,7 +80,12 @@ internal static class ConfigurationApi
         IReadOnlyList<StoredConfiguration> history = await units.Create().RunAsync(
             (work, token) => ConfigurationStore.HistoryAsync(work, (int)Math.Clamp(rows, 1, HistoryRowsMax), token), ct);
         return TypedResults.Ok<IReadOnlyList<ConfigurationView>>(
-            [.. history.Select(stored => stored.View(history[0].Digest, withText: false))]);
+        [
+            .. history.Select(stored => stored.View(history[0].Digest, withText: false) with
+            {
+                Digest = http.User.IsInRole(ApiRole.Operator) ? stored.Digest : stored.PublicDigest,
+            }),
+        ]);
     }
 
     private static async Task<IResult> PostAsync(

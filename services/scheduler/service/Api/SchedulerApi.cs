@@ -24,9 +24,11 @@ internal static class SchedulerApi
     public static void Map(IEndpointRouteBuilder app)
     {
         RouteGroupBuilder api = app.MapGroup("/api").AddEndpointFilter<RouteGroupBuilder, Outages>().ProducesProblem(StatusCodes.Status503ServiceUnavailable);
-        api.MapGet("/cluster", (ClusterQueries queries, CancellationToken ct) => queries.ClusterAsync(ct))
+        api.MapGet("/cluster", async (HttpContext http, ClusterQueries queries, CancellationToken ct) =>
+                ConfigurationApi.ForCaller(await queries.ClusterAsync(ct), http))
             .WithSummary("The cluster at a glance: quorum, nodes, services.");
-        api.MapGet("/status", (StatusQuery status, CancellationToken ct) => status.ReadAsync(ct))
+        api.MapGet("/status", async (HttpContext http, StatusQuery status, CancellationToken ct) =>
+                ConfigurationApi.ForCaller(await status.ReadAsync(ct), http))
             .WithSummary("The cluster with its control plane; the last known state while the database is unavailable.");
         api.MapGet("/nodes", GetNodesAsync).WithSummary("Every configured node; ?state=lost,left for those in one of these states.");
         api.MapGet("/services", GetServicesAsync)

@@ -5,6 +5,7 @@ using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
 using Quorate.Model.Configuration;
 using Quorate.Model.Editing;
+using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Evaluation;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -29,7 +30,7 @@ internal static class SimulateApi
         .RequireAuthorization(ApiRole.Observer);
 
     private static async Task<Results<Ok<SimulationView>, BadRequest<ProblemDetails>, NotFound<ProblemDetails>>> PostAsync(
-        HttpRequest http, Simulation simulation, CancellationToken ct)
+        HttpRequest http, Simulation simulation, ConfigurationHolder configuration, CancellationToken ct)
     {
         if (await ApiInput.ReadJsonAsync<SimulationRequest>(http, ct) is not { } request
             || !new[] { request.Down, request.Enable, request.Disable, request.Relocate }.All(IsUsable))
@@ -42,7 +43,7 @@ internal static class SimulateApi
         }
         string? given = request.Configuration;
         string? text = given is null || http.HttpContext.User.IsInRole(ApiRole.Operator) ? given
-            : SecretGuesses.Spoil(given, RandomNumberGenerator.GetString("0123456789", SaltDigits));
+            : SecretGuesses.Spoil(given, RandomNumberGenerator.GetString("0123456789", SaltDigits), configuration.Current);
         (SimulationView? view, string problem, bool isUnknownName) = await simulation.RunAsync(request with { Configuration = text }, ct);
         return view is not null ? TypedResults.Ok(text == given ? view : view with { Warnings = [.. view.Warnings, SecretsDiffer] })
             : isUnknownName ? ApiInput.NotFound("no such name", problem)

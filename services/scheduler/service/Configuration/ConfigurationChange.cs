@@ -123,6 +123,7 @@ internal sealed class ConfigurationChange(
             new StoredConfiguration
             {
                 Digest = configuration.Digest,
+                PublicDigest = configuration.PublicDigest,
                 Version = configuration.Version,
                 Text = text,
                 StoredAt = now.ToUnixTimeMilliseconds(),

@@ -60,6 +60,7 @@ internal sealed class ConfigurationLoader(
                 ClusterConfiguration chosen = await ChooseAsync(work, read, offered, text, token);
                 await ConfigurationChange.AddServicesAsync(work, chosen, time.GetUtcNow(), token);
                 await ConfigurationStore.OutlineAsync(work, chosen.Digest, ConfigurationOutline.Of(chosen), token);
+                await ConfigurationStore.SetPublicDigestAsync(work, chosen.Digest, chosen.PublicDigest, token);
                 await MissingSummaries.AddAsync(work, token);
                 if (chosen.Digest == offered.Digest)
                 {

@@ -6,7 +6,7 @@ namespace Quorate.Scheduler.Service.Configuration;
 /// <summary>Every version of <c>cluster.conf</c> that was ever in force; the newest one is. None is ever removed: what runs may run by it.</summary>
 internal static class ConfigurationStore
 {
-    private const string Columns = "digest, version, text, stored_at, request_id, author, reported_login, summary";
+    private const string Columns = "digest, public_digest, version, text, stored_at, request_id, author, reported_login, summary";
     private const string NewestFirst = "ORDER BY version DESC, stored_at DESC";
 
     /// <summary>The one in force; null before the first.</summary>
@@ -33,8 +33,8 @@ internal static class ConfigurationStore
     public static async Task<IReadOnlyList<StoredConfiguration>> HistoryAsync(UnitOfWork uow, int last, CancellationToken ct) =>
         [.. await uow.Connection.QueryAsync<StoredConfiguration>(new CommandDefinition(
             $"""
-            SELECT digest, version, '' AS text, stored_at, request_id, author, reported_login, summary FROM scheduler_configuration
-            {NewestFirst} LIMIT @last
+            SELECT digest, public_digest, version, '' AS text, stored_at, request_id, author, reported_login, summary
+            FROM scheduler_configuration {NewestFirst} LIMIT @last
             """,
             new { last }, uow.Transaction, cancellationToken: ct))];
 
@@ -42,8 +42,9 @@ internal static class ConfigurationStore
     public static Task AddAsync(UnitOfWork uow, StoredConfiguration configuration, CancellationToken ct) =>
         uow.Connection.ExecuteAsync(new CommandDefinition(
             """
-            INSERT INTO scheduler_configuration (digest, version, text, stored_at, request_id, outline, summary, author, reported_login)
-            VALUES (@Digest, @Version, @Text, @StoredAt, @RequestId, @Outline, @Summary,
+            INSERT INTO scheduler_configuration (
+                digest, public_digest, version, text, stored_at, request_id, outline, summary, author, reported_login)
+            VALUES (@Digest, @PublicDigest, @Version, @Text, @StoredAt, @RequestId, @Outline, @Summary,
                 (SELECT author FROM scheduler_operation WHERE request_id = @RequestId),
                 (SELECT reported_login FROM scheduler_operation WHERE request_id = @RequestId))
             ON CONFLICT (digest) DO NOTHING
@@ -55,6 +56,11 @@ internal static class ConfigurationStore
         uow.Connection.ExecuteAsync(new CommandDefinition(
             "UPDATE scheduler_configuration SET outline = @outline WHERE digest = @digest AND (outline IS NULL OR outline <> @outline)",
             new { digest, outline }, uow.Transaction, cancellationToken: ct));
+
+    public static Task SetPublicDigestAsync(UnitOfWork uow, string digest, string shown, CancellationToken ct) =>
+        uow.Connection.ExecuteAsync(new CommandDefinition(
+            "UPDATE scheduler_configuration SET public_digest = @shown WHERE digest = @digest AND public_digest <> @shown",
+            new { digest, shown }, uow.Transaction, cancellationToken: ct));
 
     public static Task SummarizeAsync(UnitOfWork uow, string digest, string summary, CancellationToken ct) =>
         uow.Connection.ExecuteAsync(new CommandDefinition(

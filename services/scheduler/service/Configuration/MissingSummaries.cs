@@ -3,7 +3,8 @@ using Quorate.Model.Editing;
 
 namespace Quorate.Scheduler.Service.Configuration;
 
-/// <summary>Summarizes the versions that an earlier release has stored, newest first. The next start continues beyond the limits.</summary>
+/// <summary>Adds the summary and the public digest to the versions that an earlier release has stored, newest first.</summary>
+/// <remarks>The next start continues beyond the limits.</remarks>
 internal static class MissingSummaries
 {
     /// <summary>As many as the history shows.</summary>
@@ -24,6 +25,8 @@ internal static class MissingSummaries
             string? before = await TextOfAsync(history.ElementAtOrDefault(index + 1));
             characters += text.Length + (before?.Length ?? 0);
             await ConfigurationStore.SummarizeAsync(work, version.Digest, ChangeSummary.Of(before, text), ct);
+            await ConfigurationStore.SetPublicDigestAsync(
+                work, version.Digest, SecretGuesses.DigestWithoutSecrets(text) ?? version.Digest, ct);
         }
 
         async Task<string?> TextOfAsync(StoredConfiguration? listed) =>

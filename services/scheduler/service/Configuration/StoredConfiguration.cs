@@ -7,7 +7,13 @@ namespace Quorate.Scheduler.Service.Configuration;
 /// <summary>One version of <c>cluster.conf</c> as it is stored.</summary>
 internal sealed class StoredConfiguration
 {
+    /// <summary>The <see cref="PublicDigest"/> of a version that 0.5.0 has stored, until a scheduler has added it.</summary>
+    public const string UnknownDigest = "0000000000000000000000000000000000000000000000000000000000000000";
+
     public string Digest { get; set; } = "";
+
+    /// <inheritdoc cref="ClusterConfiguration.PublicDigest"/>
+    public string PublicDigest { get; set; } = UnknownDigest;
 
     public long Version { get; set; }
 

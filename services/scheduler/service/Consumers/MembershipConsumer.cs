@@ -90,9 +90,12 @@ internal sealed class MembershipConsumer(
     /// <returns>The version in force here where quorum's is not older, and another; null as a rule.</returns>
     private static async Task<long?> CompareConfigurationAsync(MembershipChanged message, UnitOfWork work, CancellationToken cancellationToken)
     {
-        if (message.ConfigurationDigest.Length == 0
-            || await ConfigurationStore.NewestDigestAsync(work, cancellationToken) is not { } digest || digest == message.ConfigurationDigest
-            || await ConfigurationStore.FindAsync(work, digest, cancellationToken) is not { } stored)
+        // A replica of 0.5.0 reports the digest of the text.
+        if (message.ConfigurationDigest is not { Length: > 0 } reported
+            || await ConfigurationStore.HistoryAsync(work, last: 1, cancellationToken) is not [var newest]
+            || reported == newest.PublicDigest || reported == newest.Digest
+            || (newest.PublicDigest == StoredConfiguration.UnknownDigest && newest.Version == message.ConfigurationVersion)
+            || await ConfigurationStore.FindAsync(work, newest.Digest, cancellationToken) is not { } stored)
         {
             return null;
         }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Dapper;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
@@ -23,6 +24,9 @@ internal static class EventStore
 
     /// <summary>The events read at once.</summary>
     public const int PageMax = 1_000;
+
+    /// <summary>A pattern for .NET and PostgreSQL. Its group is the field without the value.</summary>
+    public const string DigestField = "(\"configurationDigest\":\")[0-9a-f]+";
 
     private const string Columns = "transaction_id, id, at, kind, service, node, text, document";
 
@@ -111,7 +115,9 @@ internal static class EventStore
             "SELECT COUNT(*) FROM scheduler_event WHERE transaction_id = @Transaction AND id = @Id", new { position.Transaction, position.Id }, cancellationToken: ct)) > 0;
     }
 
-    private static EventView View(Row row) => View(row, JsonSerializer.Deserialize<JsonElement>(row.Document));
+    /// <summary>A membership of 0.5.0 has a digest against which a reader could test guesses of a secret.</summary>
+    private static EventView View(Row row) => View(row, JsonSerializer.Deserialize<JsonElement>(
+        row.Kind == "membership" ? Regex.Replace(row.Document, DigestField, "$1") : row.Document));
 
     private static EventView View(Row row, JsonElement details) => new()
     {

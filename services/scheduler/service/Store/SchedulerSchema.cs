@@ -1,3 +1,5 @@
+using Quorate.Scheduler.Service.Configuration;
+
 namespace Quorate.Scheduler.Service.Store;
 
 /// <summary>The scheduler's tables, forward only: a new version is a new entry, an old entry never changes.</summary>
@@ -204,5 +206,6 @@ internal static class SchedulerSchema
         "ALTER TABLE scheduler_token ADD COLUMN services TEXT",
         "ALTER TABLE scheduler_operation ADD COLUMN reported_login TEXT",
         "ALTER TABLE scheduler_configuration ADD COLUMN reported_login TEXT",
+        $"ALTER TABLE scheduler_configuration ADD COLUMN public_digest TEXT NOT NULL DEFAULT '{StoredConfiguration.UnknownDigest}'",
     ];
 }

@@ -37,7 +37,8 @@ internal static class SqlViews
 
     /// <summary>The configuration in force.</summary>
     private const string InForce =
-        "(SELECT version, digest, outline::jsonb AS outline FROM scheduler_configuration ORDER BY version DESC, stored_at DESC LIMIT 1) AS configuration";
+        "(SELECT version, digest, public_digest, outline::jsonb AS outline FROM scheduler_configuration"
+        + " ORDER BY version DESC, stored_at DESC LIMIT 1) AS configuration";
 
     /// <summary>The newest membership. A NUL, which anything from outside may contain, is none of a text in this database.</summary>
     private const string Membership = """
@@ -52,6 +53,11 @@ internal static class SqlViews
         """;
 
     private const string Freshness = $", {CurrentFreshness} AS freshness";
+
+    private const string ConfirmedAt =
+        ", (SELECT TIMESTAMPTZ 'epoch' + MAX(confirmed_at) * INTERVAL '1 millisecond' FROM scheduler_confirmation) AS confirmed_at";
+
+    private const string EventLogin = @", replace(document, '\u0000', '\ufffd')::jsonb ->> 'reportedLogin' AS reported_login";
 
     private const string Checks = ", scheduler_service.verdict::jsonb ->> 'checkResult' AS check_result"
         + ", COALESCE((scheduler_service.verdict::jsonb ->> 'isDisplaced')::boolean, FALSE) AS is_displaced";
@@ -116,8 +122,7 @@ internal static class SqlViews
         Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"),
         Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
             + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems"),
-        Cluster(more: Freshness
-            + ", (SELECT TIMESTAMPTZ 'epoch' + MAX(confirmed_at) * INTERVAL '1 millisecond' FROM scheduler_confirmation) AS confirmed_at"),
+        Cluster(more: Freshness + ConfirmedAt),
         Services(more: Freshness),
         Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
             + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems" + Freshness),
@@ -179,9 +184,13 @@ internal static class SqlViews
         """,
         ServicesWithClones(more: Checks + InterruptedRun + Successor),
         Operations(more: ", author, reported_login"),
-        Events(more: @", replace(document, '\u0000', '\ufffd')::jsonb ->> 'reportedLogin' AS reported_login"),
+        Events(more: EventLogin),
         Configurations(more: ", reported_login"),
         Roll(more: ", roll ->> 'reportedLogin' AS reported_login"),
+        // These three showed the digest of the text.
+        Cluster(more: Freshness + ConfirmedAt),
+        Events(more: EventLogin),
+        Configurations(more: ", reported_login"),
     ];
 
     private static string ServicesWithClones(string more) =>
@@ -248,7 +257,8 @@ internal static class SqlViews
                node,
                text,
                replace(document, '\u0000', '\ufffd')::jsonb ->> 'author' AS author,
-               replace(document, '\u0000', '\ufffd')::jsonb AS details{more}
+               regexp_replace(replace(document, '\u0000', '\ufffd'), '{Service.Events.EventStore.DigestField}', '\1')::jsonb
+                   AS details{more}
         FROM scheduler_event
         """;
 
@@ -256,7 +266,7 @@ internal static class SqlViews
         $"""
         CREATE OR REPLACE VIEW quorate.configurations AS
         SELECT version,
-               digest,
+               public_digest AS digest,
                TIMESTAMPTZ 'epoch' + stored_at * INTERVAL '1 millisecond' AS since,
                request_id,
                author,
@@ -293,7 +303,7 @@ internal static class SqlViews
                COALESCE((membership.document ->> 'isMaintenance')::boolean, FALSE) AS is_maintenance,
                COALESCE((membership.document ->> 'isLocked')::boolean, FALSE) AS is_locked,
                configuration.version AS configuration_version,
-               configuration.digest AS configuration_digest{more}
+               configuration.public_digest AS configuration_digest{more}
         FROM {InForce} LEFT JOIN {Membership} ON TRUE
         """;
 

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Quorate.Hosting.Access;
 using Quorate.Machine.Core;
+using Quorate.Machine.Core.Brokers;
 
 namespace Quorate.Machine.Service.Engines.Broker;
 
@@ -14,6 +15,9 @@ namespace Quorate.Machine.Service.Engines.Broker;
 internal static class BrokerDefinitions
 {
     private const int SaltBytes = 4;
+
+    private const int ReaderConnectionsMax = 200;
+    private const int ReaderChannelsMax = 2_000;
 
     /// <summary>The document, UTF-8, with hashes and no password.</summary>
     /// <param name="users">Who.</param>
@@ -30,7 +34,9 @@ internal static class BrokerDefinitions
             {
                 ["name"] = user.Grant.User, ["password_hash"] = HashOf(user.Password),
                 ["hashing_algorithm"] = "rabbit_password_hashing_sha256", ["tags"] = new JsonArray(),
+                ["limits"] = LimitsOf(user.Grant.User),
             })]),
+            ["parameters"] = new JsonArray(SubscriberQueues.Policy(virtualHost, prefix)),
             ["permissions"] = new JsonArray([.. users.Select(user => new JsonObject
             {
                 ["user"] = user.Grant.User, ["vhost"] = virtualHost,
@@ -49,6 +55,10 @@ internal static class BrokerDefinitions
 
     public static bool IsHashOf(string password, string hash) =>
         HashOf(password, [.. Convert.FromBase64String(hash).Take(SaltBytes)]) == hash;
+
+    private static JsonObject LimitsOf(string user) =>
+        user == BusPermissions.NameOf(BusParty.Observer, null) || user == BusPermissions.NameOf(BusParty.Responder, null)
+            ? new() { ["max-connections"] = ReaderConnectionsMax, ["max-channels"] = ReaderChannelsMax } : [];
 
     private static string HashOf(string password, byte[]? salt = null)
     {

@@ -56,6 +56,6 @@ internal sealed class DatabaseEngine(LocalMachine machine) : IEngine
             await machine.QueryAsync(connection, statement);
         }
 
-        await ReaderLocks.ReserveAsync(machine);
+        await ReaderRestrictions.ApplyAsync(machine);
     }
 }

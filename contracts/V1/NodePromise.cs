@@ -32,4 +32,7 @@ public sealed record NodePromise
     /// keeps the stored time.
     /// </summary>
     public long? TtlMilliseconds { get; init; }
+
+    /// <summary>How long the node's lease lasts from the sending of this heartbeat; 0 if it has none. At most 600000.</summary>
+    public long LeaseLeftMilliseconds { get; init; }
 }

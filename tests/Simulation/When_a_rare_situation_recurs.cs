@@ -21,6 +21,12 @@ public sealed class When_a_rare_situation_recurs
         11_001_465, "service:s1 is renamed to service:s2", "service:s1 Started -> Recoverable", "service:s1 Recoverable -> Recovering");
 
     [Fact]
+    [Trait("Rule", "S4")]
+    public void A_replica_with_a_shorter_lease_time_admits_a_node_whose_lease_was_forgotten() => Play(
+        2_594, "admitted as incarnation n3-3 to the quorum formed in generation 14, lease of 2000 ms",
+        "incarnation n3-3, joined. the database lost committed data", "n3-3 becomes Fenced");
+
+    [Fact]
     public void An_operator_restarts_a_service_that_keeps_crashing() => Play(
         10_000_116, "accepts restart clone:proxy@n2", "clone:proxy@n2 crashed", "alert: clone:proxy@n2");
 

@@ -67,7 +67,8 @@ public static class Admission
             _ when QuorumTiming.ProblemsOfPromise(promise.StopDeadlineMilliseconds, promise.WatchdogMilliseconds) is [var problem, ..] => problem,
             _ when promise is { IsSelfFencing: true, OnLeaseLoss: not (null or OnLeaseLoss.Stop) } =>
                 "a node cannot self-fence and also keep its services without a lease, but the heartbeat says both",
-            _ when promise.TtlMilliseconds is < ConfigurationLimits.LeaseMillisecondsMin or > ConfigurationLimits.LeaseMillisecondsMax =>
+            _ when promise.TtlMilliseconds is < ConfigurationLimits.LeaseMillisecondsMin or > ConfigurationLimits.LeaseMillisecondsMax
+                || promise.LeaseLeftMilliseconds is < 0 or > ConfigurationLimits.LeaseMillisecondsMax =>
                 $"a lease time is {ConfigurationLimits.LeaseMillisecondsMin} to {ConfigurationLimits.LeaseMillisecondsMax} ms",
             _ when promise is { RideThroughMilliseconds: <= 0 or > RideThroughMillisecondsMax }
                 or { RideThroughMilliseconds: not null, OnLeaseLoss: not OnLeaseLoss.Keep } =>
@@ -86,7 +87,7 @@ public static class Admission
         bool isGranted = IsPermitted(row, heartbeat, arbiter);
         TimeSpan stopDeadline = TimeSpan.FromMilliseconds(heartbeat.Promise.StopDeadlineMilliseconds);
         TimeSpan watchdog = TimeSpan.FromMilliseconds(heartbeat.Promise.WatchdogMilliseconds);
-        TimeSpan ttl = heartbeat.Promise.TtlMilliseconds is { } asked ? TimeSpan.FromMilliseconds(asked) : row.Ttl;
+        TimeSpan ttl = heartbeat.Promise.TtlMilliseconds is { } asked ? TimeSpan.FromMilliseconds(asked) : Cover(row.Ttl, heartbeat);
         return row with
         {
             // The wait for a withdrawn lease counts from the withdrawal, not from the heartbeat.
@@ -142,6 +143,10 @@ public static class Admission
 
     /// <summary>True for a row of before its first lease: the node knows of one, so the database went back (S14).</summary>
     private static bool HasForgotten(LeaseRow row, NodeHeartbeat heartbeat) => row.GrantedIn == 0 && heartbeat.HasHeldLease;
+
+    /// <summary>A lease that the database has forgotten can last longer than the time that it has now (S4, S14).</summary>
+    private static TimeSpan Cover(TimeSpan ttl, NodeHeartbeat heartbeat) =>
+        TimeSpan.FromMilliseconds(heartbeat.Promise.LeaseLeftMilliseconds) is var left && left > ttl ? left : ttl;
 
     private static AdmissionDecision AnswerLive(AdmissionSituation situation, LeaseRow own)
     {
@@ -223,7 +228,7 @@ public static class Admission
             GrantedSequence = isGranted ? heartbeat.Sequence : 0,
             // Who held a lease that no row knows may run what was placed on it in the forgotten time: it has to end and come anew (S14).
             GrantedIn = isGranted ? situation.Arbiter.FormedAt : heartbeat.HasHeldLease ? LeaseRow.ForgottenFormation : 0,
-            Ttl = situation.Timing.Ttl,
+            Ttl = Cover(situation.Timing.Ttl, heartbeat),
             StopDeadline = TimeSpan.FromMilliseconds(heartbeat.Promise.StopDeadlineMilliseconds),
             Watchdog = TimeSpan.FromMilliseconds(heartbeat.Promise.WatchdogMilliseconds),
             IsSelfFencing = heartbeat.Promise.IsSelfFencing,

@@ -56,7 +56,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             string at = index.ToString(CultureInfo.InvariantCulture);
             rows.Append(index == 0 ? "" : ", ")
                 .Append(CultureInfo.InvariantCulture, $"(@n{at}, @i{at}, @s{at}, @r{at}, @d{at}, @w{at}, @f{at}, @l{at}, ")
-                .Append(CultureInfo.InvariantCulture, $"@x{at}, @y{at}, ")
+                .Append(CultureInfo.InvariantCulture, $"@x{at}, @z{at}, @y{at}, ")
                 .Append(CultureInfo.InvariantCulture, $"@c{at}, @e{at}, @a{at}, @h{at}, @o{at}, @p{at}, @k{at}, @t{at}, @b{at})");
             values.Add($"n{at}", heartbeat.Node.Value);
             values.Add($"i{at}", heartbeat.Incarnation.Value);
@@ -67,6 +67,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             values.Add($"f{at}", heartbeat.Promise.IsSelfFencing ? 1 : 0);
             values.Add($"l{at}", heartbeat.Promise.OnLeaseLoss?.ToText() ?? "");
             values.Add($"x{at}", heartbeat.Promise.TtlMilliseconds ?? 0);
+            values.Add($"z{at}", heartbeat.Promise.LeaseLeftMilliseconds);
             values.Add($"y{at}", heartbeat.Promise.RideThroughMilliseconds ?? 0);
             values.Add($"c{at}", heartbeat.Promise.IsOnLeaseLossApplied ? 1 : 0);
             ArbiterSight witnessed = ArbiterSight.Of(heartbeat.HighestArbiter);
@@ -85,7 +86,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
         SqlMapper.GridReader results = await connection.QueryMultipleAsync(
             $"""
             WITH beat (node, incarnation, sequence, failsafe,
-                stop_deadline, watchdog, self_fencing, on_lease_loss, ttl, ride_through, is_applied, arbiter_era, arbiter_sequence,
+                stop_deadline, watchdog, self_fencing, on_lease_loss, ttl, lease_left, ride_through, is_applied, arbiter_era, arbiter_sequence,
                 has_held, handing_over, problems, can_search, is_adopting, boot) AS (VALUES {rows}),
             held AS (
                 SELECT node, incarnation FROM quorum_lease WHERE (node, incarnation) IN (SELECT node, incarnation FROM beat)
@@ -97,7 +98,8 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
                 granted_in = CASE WHEN {IsPermitted} THEN q.formed_at
                     WHEN quorum_lease.granted_in = 0 AND beat.has_held = 1 THEN {LeaseRow.ForgottenFormation} ELSE quorum_lease.granted_in END,
                 ttl_milliseconds = CASE WHEN beat.ttl > quorum_lease.ttl_milliseconds OR (beat.ttl > 0 AND {IsPermitted})
-                    THEN beat.ttl ELSE quorum_lease.ttl_milliseconds END,
+                    THEN beat.ttl
+                    WHEN beat.lease_left > quorum_lease.ttl_milliseconds THEN beat.lease_left ELSE quorum_lease.ttl_milliseconds END,
                 ride_through_milliseconds = beat.ride_through, ride_through_sequence = beat.sequence,
                 stop_deadline_milliseconds = CASE WHEN beat.stop_deadline > quorum_lease.stop_deadline_milliseconds
                     THEN beat.stop_deadline ELSE quorum_lease.stop_deadline_milliseconds END,

@@ -116,7 +116,7 @@ public sealed class When_two_replicas_store_leases(RealEngines engines) : IClass
             Promise = new NodePromise
             {
                 StopDeadlineMilliseconds = 700, WatchdogMilliseconds = 300, IsSelfFencing = isSelfFencing, OnLeaseLoss = onLeaseLoss,
-                IsOnLeaseLossApplied = onLeaseLoss is not null,
+                IsOnLeaseLossApplied = onLeaseLoss is not null, LeaseLeftMilliseconds = wasSelfFencing ? 1 : 90_000,
             },
         };
 

@@ -20,6 +20,14 @@ public sealed class When_the_lease_time_changes
     public void The_stored_time_falls_only_with_a_grant(long? asked, bool isQuorate, int expected) => Assert.Equal(
         expected, Admission.Renewed(Row, Asking(asked), isQuorate ? Cluster.Quorate : Cluster.Inquorate).Ttl.TotalMilliseconds);
 
+    [Theory, Trait("Rule", "S14")]
+    [InlineData(400, 1_000)]
+    [InlineData(1_800, 1_800)]
+    public void The_stored_time_covers_a_lease_that_the_database_has_forgotten(long left, int expected) => Assert.Equal(
+        expected,
+        Admission.Renewed(Row, Asking(null) with { Promise = Cluster.Promise with { LeaseLeftMilliseconds = left } }, Cluster.Inquorate)
+            .Ttl.TotalMilliseconds);
+
     [Theory]
     [InlineData(199)]
     [InlineData(long.MaxValue)]

@@ -224,8 +224,8 @@ internal sealed class HeartbeatLoop(
             IsOnLeaseLossApplied = loss.Said == loss.Applied,
             CanEnforceRideThrough = loss.CanLimit,
             RideThroughMilliseconds = loss.SaidLimit,
-            TtlMilliseconds =
-                state.Wanted?.Request(Math.Max(state.DeadlineMilliseconds ?? 0, greeting.LeaseDeadlineMilliseconds), state.Sent[sequence]),
+            TtlMilliseconds = state.Wanted?.Request(Deadline(state), state.Sent[sequence]),
+            LeaseLeftMilliseconds = Math.Max(0, Deadline(state) - state.Sent[sequence]),
         },
         FailsafeReplicas = state.Failsafe.Promise?.Current.Ids.ToArray(),
         ProvenEnded = greeting.ProvenEnded,
@@ -241,6 +241,8 @@ internal sealed class HeartbeatLoop(
         Boot = parts.Boot,
         IsAdopting = parts.Adoption.IsOpen,
     };
+
+    private long Deadline(LeaseState state) => Math.Max(state.DeadlineMilliseconds ?? 0, greeting.LeaseDeadlineMilliseconds);
 
     private async Task SendAsync(NodeHeartbeat heartbeat, TimeSpan patience, CancellationToken cancellation)
     {

@@ -5,6 +5,8 @@ namespace Quorate.Contracts.Commands;
 /// <summary>Decides who may give a command, for HTTP, the bus and the dashboard alike.</summary>
 internal static class CommandAccess
 {
+    public const string MachineRemedy = "Run the command on a server, or give it a token with --token-file";
+
     private const string CloneType = "clone";
 
     /// <summary>Why the caller may not give the command; null if it may.</summary>
@@ -12,12 +14,17 @@ internal static class CommandAccess
     /// <param name="command">From the catalogue.</param>
     /// <param name="service">The subject of a service command; null asks whether the caller may give it for any service.</param>
     /// <param name="isForced">True if the command skips its checks.</param>
-    public static string? RefusalOf(CallerView caller, CommandDescription command, ServiceName? service, bool isForced = false)
+    /// <param name="node">The subject of a node's command.</param>
+    public static string? RefusalOf(
+        CallerView caller, CommandDescription command, ServiceName? service, bool isForced = false, NodeName? node = null)
     {
         string needs = command.Permission == CommandPermission.Administers || isForced ? "operator" : "responder";
         return caller switch
         {
             { Role: "operator" } => null,
+            { Role: "machine" } => command.Permission == CommandPermission.Drains && caller.Name == $"root@{node}" ? null
+                : $"{command.CommandLine} takes a token of role {needs}; the one of {caller.Name} may only read, and drain its own node. "
+                    + MachineRemedy,
             _ when caller.Role != needs => $"{command.CommandLine}{(isForced ? " --force" : "")} takes a token of role {needs}; "
                 + $"the one of {caller.Name} has role {caller.Role}",
             { Services: { } own } when command.Permission == CommandPermission.Drains

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
+using Quorate.Contracts.Commands;
 
 namespace Quorate.Hosting.Access;
 
@@ -39,6 +40,7 @@ internal sealed class TokenHandler(
         // A quorum replica knows of no revocation, so that no person's token may open anything there.
         return token is null ? AuthenticateResult.Fail("the token is not known")
             : shared is not null && ApiRole.OfPeople.Contains(token.Role) ? Success(token, ApiRole.Metrics)
+            : shared is not null && token.Role == ApiRole.Machine ? Success(token, ApiRole.Metrics, ApiRole.Observer, ApiRole.Responder)
             : Success(token);
     }
 
@@ -58,6 +60,7 @@ internal sealed class TokenHandler(
         Context, StatusCodes.Status403Forbidden, "not allowed",
         $"{Request.Method} {Request.Path} takes a token of role {RoleNeeded()}; " + (access.IsProtected
             ? $"the one of {Context.User.Identity?.Name} has role {Callers.Of(Context.User).Role}"
+                + (Context.User.IsInRole(ApiRole.Machine) ? $". {CommandAccess.MachineRemedy}" : "")
             : "this scheduler has no tokens, and permits it only over loopback. Set Quorate__TokensFile or Quorate__TrustsNetwork"));
 
     private static AuthenticateResult Success(AccessToken token, params string[] more) =>

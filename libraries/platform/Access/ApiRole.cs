@@ -15,11 +15,14 @@ public static class ApiRole
     /// <summary>May give all commands.</summary>
     public const string Operator = "operator";
 
+    /// <summary>Root on a machine that is not a server: may read, and drain the node NODE if its name is <c>root@NODE</c>.</summary>
+    public const string Machine = "machine";
+
     /// <summary>An executor: may send heartbeats to the quorum replicas.</summary>
     public const string Node = "node";
 
     /// <summary>All of them.</summary>
-    public static IReadOnlyList<string> All { get; } = [Observer, Responder, Operator, Node, Metrics];
+    public static IReadOnlyList<string> All { get; } = [Observer, Responder, Operator, Node, Machine, Metrics];
 
     /// <summary>The roles of people and their programs. Each includes those before it.</summary>
     public static IReadOnlyList<string> OfPeople { get; } = [Observer, Responder, Operator];

@@ -58,6 +58,21 @@ public sealed class When_every_role_gives_every_command(BrokerWithUsers broker)
             Assert.Equal(expected, await PermittedAsync(http));
             Assert.Equal(expected, await PermittedAsync(bus));
         }
+
+        (string Role, string Name, string[] Permitted)[] machines =
+        [
+            (ApiRole.Machine, $"root@{Absent}", ["drain", "drain --force", "undrain"]), (ApiRole.Machine, "root@n1", []),
+            (ApiRole.Node, Absent.Value, []), (ApiRole.Metrics, "prometheus", []),
+        ];
+        foreach ((string role, string name, string[] permitted) in machines)
+        {
+            using HttpClient holder = cluster.Connect(role, name);
+            using QuorateHttpClient http = new([$"{admin.BaseAddress}"], new() { Token = cluster.Tokens[^1] });
+            await using QuorateBusClient bus = Bus(cluster.Tokens[^1]);
+
+            Assert.Equal(permitted, await PermittedAsync(http));
+            Assert.Empty(await PermittedAsync(bus));
+        }
     }
 
     [Fact]

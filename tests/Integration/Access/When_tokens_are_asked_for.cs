@@ -238,6 +238,8 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
     private static bool MayDo(string host, string role, string needed)
     {
         string[] ladder = [ApiRole.Metrics, ApiRole.Observer, ApiRole.Responder, ApiRole.Operator];
+        // A machine reaches the routes of a responder, and each command then refuses it unless it drains its own node.
+        role = role == ApiRole.Machine && host == "scheduler" ? ApiRole.Responder : role;
         return role == needed || (host == "scheduler" && needed != ApiRole.Node && ladder.IndexOf(role) > ladder.IndexOf(needed));
     }
 

@@ -119,12 +119,12 @@ public sealed class When_machines_join
         SetupRequest join = new(SetupRequest.Join, "b", SecretOf("b")) { Token = $"{token}", KnowsFoundings = true };
         JoinToken extended = token with { Expires = token.Expires + 1 };
 
-        SetupServer.Authorize(cluster, join, Now);
+        SetupServer.Authorize(cluster, "a", join, Now);
 
-        Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, join, Now.AddHours(1)));
-        Assert.Throws<SetupException>(() => SetupServer.Authorize(Cluster("a"), join, Now));
-        Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, join with { Token = $"{extended}" }, Now));
-        Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, join with { Token = join.Token[..^1] }, Now));
+        Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, "a", join, Now.AddHours(1)));
+        Assert.Throws<SetupException>(() => SetupServer.Authorize(Cluster("a"), "a", join, Now));
+        Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, "a", join with { Token = $"{extended}" }, Now));
+        Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, "a", join with { Token = join.Token[..^1] }, Now));
         Assert.Throws<SetupException>(() => token.VerifyIssuer("renewed"));
     }
 
@@ -146,7 +146,7 @@ public sealed class When_machines_join
     {
         ClusterRecord cluster = Cluster("a", "b", "c", "d");
 
-        Exception? refusal = Record.Exception(() => SetupServer.Authorize(cluster, new(action, node, SecretOf(secretOf)), Now));
+        Exception? refusal = Record.Exception(() => SetupServer.Authorize(cluster, "a", new(action, node, SecretOf(secretOf)), Now));
 
         Assert.Equal(isAllowed, refusal is null);
     }

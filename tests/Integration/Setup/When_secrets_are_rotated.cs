@@ -57,7 +57,7 @@ public sealed class When_secrets_are_rotated
         using X509Chain chain = new() { ChainPolicy = Certificates.TrustOnly(server.Authority) };
         chain.ChainPolicy.VerificationTime = Now.UtcDateTime;
         SetupRequest request = new(SetupRequest.Store, "b", client.Get("b").Secret);
-        return (chain.Build(certificate), Record.Exception(() => SetupServer.Authorize(server, request, Now)) is null);
+        return (chain.Build(certificate), Record.Exception(() => SetupServer.Authorize(server, "a", request, Now)) is null);
     }
 
     private static IEnumerable<string> Passwords(ClusterRecord cluster) =>

@@ -51,8 +51,9 @@ public sealed class When_machines_run_different_releases
         SetupRequest Join(string flags) => MachineJson.Read<SetupRequest>(
             $$"""{ "action": "join", "node": "c", "secret": "{{new string('s', 32)}}", "token": "{{token}}", "kind": 0, {{flags}} }""")!;
 
-        SetupServer.Authorize(Cluster, Join("\"knowsProxies\": true, \"knowsFoundings\": true"), now);
-        SetupException refusal = Assert.Throws<SetupException>(() => SetupServer.Authorize(Cluster, Join("\"knowsProxies\": true"), now));
+        SetupServer.Authorize(Cluster, "a", Join("\"knowsProxies\": true, \"knowsFoundings\": true"), now);
+        SetupException refusal =
+            Assert.Throws<SetupException>(() => SetupServer.Authorize(Cluster, "a", Join("\"knowsProxies\": true"), now));
 
         Assert.Contains("install release 0.5.0", refusal.Message, StringComparison.Ordinal);
     }

@@ -70,6 +70,7 @@ internal sealed class InitOptions
         {
             Name = configuration.ClusterName,
             Authority = authority,
+            Identities = IdentityStep.Enforced,
             PlannedNodes = nodes,
             Servers = [.. nodes.OrderBy(node => node != self).Take(isSingle ? 1 : ClusterRecord.ServersMax)],
             ServersWanted = isSingle ? 1 : ClusterRecord.ServersMax,

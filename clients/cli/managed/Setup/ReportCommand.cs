@@ -79,7 +79,7 @@ internal static class ReportCommand
     {
         try
         {
-            SetupRequest request = new(SetupRequest.Report, machine.Node, machine.Secret) { Since = since, Until = until };
+            SetupRequest request = machine.Peers.Request(member, SetupRequest.Report) with { Since = since, Until = until };
             return member == machine.Node ? await MachineReport.CollectAsync(since, until, machine)
                 : machine.Cluster.RunsReplica(member) ? (await machine.Host.SendAsync(member, request, machine.Cancellation)).Files ?? []
                 : throw new SetupException("it is not a server");

@@ -66,9 +66,13 @@ internal static class BrokerAccounts
     public static bool IsGenerated(string? user) => Enum.GetValues<BusParty>().Any(party => user == BusPermissions.NameOf(party, null))
         || IsOfNode(user);
 
-    /// <summary>True for the user of a node that is no longer a member.</summary>
+    /// <summary>The members that have a user.</summary>
+    public static IEnumerable<string> Nodes(ClusterRecord cluster) =>
+        cluster.Members.Select(member => member.Name).Where(name => !cluster.OnlyVotes(name));
+
+    /// <summary>True for the user of a machine that is no node of the cluster.</summary>
     public static bool IsObsolete(ClusterRecord cluster, string user) =>
-        IsOfNode(user) && cluster.Members.All(member => Grant(cluster, BusParty.Executor, member.Name).User != user);
+        IsOfNode(user) && Nodes(cluster).All(node => Grant(cluster, BusParty.Executor, node).User != user);
 
     private static bool IsOfNode(string? user) =>
         user?.StartsWith($"{BusPermissions.NameOf(BusParty.Executor, null)}.", StringComparison.Ordinal) == true;

@@ -26,7 +26,20 @@ internal sealed record ClusterRecord
 
     public RotationStep Rotation { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IdentityStep Identities { get; init; }
+
+    /// <summary>At <see cref="IdentityStep.Offered"/>, the plain nodes that do not yet use their limited credentials.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? Unconfirmed { get; init; }
+
+    /// <summary>The witness had the present secrets in release 0.5.0. A rotation ends that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WitnessKnewSecrets { get; init; }
+
+    /// <summary>In the witness's copy, which lacks the secret from which the token derives.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? MetricsToken { get; init; }
 
     /// <summary>The machines that run the control plane, or will. Clients know all of them, so their join restarts nothing.</summary>
     public required IReadOnlyList<string> Servers { get; init; }

@@ -10,8 +10,12 @@ internal static class ClusterRoles
 
     public static bool IsServer(this ClusterRecord cluster, string node) => cluster.Servers.Contains(node);
 
-    /// <summary>True for the machines that run a quorum replica and hold the secrets: the servers and the witness.</summary>
+    /// <summary>True for the machines that run a quorum replica: the servers and the witness.</summary>
     public static bool RunsReplica(this ClusterRecord cluster, string node) => cluster.IsServer(node) || node == cluster.Witness;
+
+    /// <summary>True for the witness, once it has lost the credentials that release 0.5.0 gave it.</summary>
+    public static bool OnlyVotes(this ClusterRecord cluster, string node) =>
+        node == cluster.Witness && cluster.Identities == IdentityStep.Enforced;
 
     public static bool RunsEtcd(this ClusterRecord cluster, string node) => cluster.RunsReplica(node) && !cluster.UsesExistingDatabase;
 

@@ -139,7 +139,7 @@ internal static class EngineFiles
         {MachineFiles.Notice}
         ETCD_NAME={machine.Node}
         ETCD_DATA_DIR=/var/lib/quorate-etcd
-        ETCD_INITIAL_CLUSTER_TOKEN={cluster.RequireSecrets().Identity("etcd cluster id")}
+        ETCD_INITIAL_CLUSTER_TOKEN={cluster.Secrets?.Identity("etcd cluster id") ?? "unused-by-a-joining-member"}
         ETCD_LISTEN_CLIENT_URLS=https://{machine.Listener(Ports.Etcd)}{(machine.Address is null ? "" : LocalEtcd)}
         ETCD_ADVERTISE_CLIENT_URLS=https://{machine.Node}:{Ports.Etcd}
         ETCD_LISTEN_PEER_URLS=https://{machine.Listener(Ports.EtcdPeer)}

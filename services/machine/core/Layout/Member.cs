@@ -28,8 +28,17 @@ internal sealed record Member(string Name, string Secret, string? Sponsor, bool 
     /// <summary>The member once for each secret that is valid.</summary>
     public Member[] Identities() => OtherSecret is null ? [this] : [this, this with { Secret = OtherSecret, RestoredToken = null }];
 
+    /// <summary>The member as the witness knows it. These secrets open nothing on another machine.</summary>
+    public Member BeforeWitness() => this with
+    {
+        Secret = Secrets.Derive(Secret, "witness"),
+        OtherSecret = OtherSecret is null ? null : Secrets.Derive(OtherSecret, "witness"),
+        RestoredToken = null,
+    };
+
     public string NodeToken() => Secrets.Derive(Secret, "node token");
 
+    /// <summary>The token of the command line, which is an operator's only on a server.</summary>
     public string OperatorToken() => RestoredToken ?? Secrets.Derive(Secret, "operator token");
 
     public string BrokerPassword() => Secrets.Derive(Secret, "broker");

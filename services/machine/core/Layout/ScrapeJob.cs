@@ -5,7 +5,7 @@ namespace Quorate.Machine.Core.Layout;
 /// <summary>What Prometheus needs to read the metrics of the schedulers and the quorum replicas.</summary>
 internal static class ScrapeJob
 {
-    public static string TokenOf(ClusterRecord cluster) => cluster.RequireSecrets().For("metrics token");
+    public static string TokenOf(ClusterRecord cluster) => cluster.MetricsToken ?? cluster.RequireSecrets().For("metrics token");
 
     public static IEnumerable<string> TargetsOf(ClusterRecord cluster) => cluster.Servers.Select(server => $"{server}:{Ports.Scheduler}")
         .Concat(cluster.WithWitness(cluster.Servers).Select(replica => $"{replica}:{Ports.Quorum}"));

@@ -57,7 +57,7 @@ internal static class SecretRotation
             },
             RotationStep.Switch =>
                 With(cluster, RotationStep.Revoke, one => one with { OtherSecret = null }) with { Authority = inUse },
-            _ => With(cluster, RotationStep.None, one => one with { Rotated = RotationStep.None }),
+            _ => With(cluster, RotationStep.None, one => one with { Rotated = RotationStep.None }) with { WitnessKnewSecrets = false },
         };
     }
 

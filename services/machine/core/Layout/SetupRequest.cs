@@ -24,6 +24,13 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public const string Fetch = "fetch";
     public const string Leave = "leave";
     public const string ConfirmRotation = "confirm-rotation";
+    public const string ConfirmIdentity = "confirm-identity";
+
+    // From a node, about itself.
+    public const string EditEntry = "edit-entry";
+
+    // From the witness.
+    public const string Issue = "issue";
 
     // From a server.
     public const string Store = "store";
@@ -55,6 +62,20 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public DateTimeOffset Until { get; init; }
 
     public string? Token { get; init; }
+
+    public EntryEdit Edit { get; init; }
+
+    /// <summary>The step for which the sender has written its credentials.</summary>
+    public IdentityStep Identities { get; init; }
+
+    /// <summary>The file for which a certificate is to be issued.</summary>
+    public string? CertificateFile { get; init; }
+
+    /// <summary>The certificate and key that it replaces, if the key is to be kept.</summary>
+    public string? Certificate { get; init; }
+
+    /// <summary>Set by a joining machine of release 0.6.0 or later.</summary>
+    public bool KnowsIdentities { get; init; }
 
     public ClusterRecord? Cluster { get; init; }
 

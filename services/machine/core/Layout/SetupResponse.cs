@@ -38,6 +38,15 @@ internal sealed record SetupResponse
     /// <summary>After a fetch, the term to which the server's data belongs.</summary>
     public int Term { get; init; }
 
+    /// <summary>False from release 0.5.0, which edits no entry and issues no certificate for another machine.</summary>
+    public bool KnowsIdentities { get; init; }
+
+    /// <summary>After a fetch at <see cref="IdentityStep.None"/>, true once its processes have restarted with this release.</summary>
+    public bool IsRestarted { get; init; }
+
+    /// <summary>The text of cluster.conf after an edit, or an issued certificate with its key.</summary>
+    public string? Text { get; init; }
+
     /// <summary>After a fetch.</summary>
     public MachineFacts? Facts { get; init; }
 

@@ -27,8 +27,11 @@ internal sealed record Belonging(ClusterRecord Cluster, MachineFacts Own, IReadO
         + (Cluster.Witness == Own.Node ? "--witness TOKEN" : "TOKEN");
 
     /// <summary>Null if it may.</summary>
-    public Exclusion? Decide() => Fellows.Select(OfFellow).Concat(Active.Except(Fellows).Select(OfRival)).Append(OfForeign())
-        .FirstOrDefault(found => found is not null);
+    /// <remarks>The witness can keep a booting machine out, but cannot stop one that runs.</remarks>
+    public Exclusion? Decide() => Fellows.Where(MayExclude).Select(OfFellow)
+        .Concat(Active.Except(Fellows).Where(MayExclude).Select(OfRival)).Append(OfForeign()).FirstOrDefault(found => found is not null);
+
+    private bool MayExclude(MachineFacts other) => AtBoot is not null || other.Node != Cluster.Witness;
 
     private Exclusion? OfFellow(MachineFacts other) => other switch
     {

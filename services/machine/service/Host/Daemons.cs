@@ -9,6 +9,8 @@ internal static class Daemons
     /// <summary>Exists from a change of the layout until the daemons or the machine have restarted.</summary>
     public const string OutdatedFile = "/run/quorate-layout.changed";
 
+    private const string Programs = "/opt/quorate";
+
     private static readonly TimeSpan AbsenceWait = TimeSpan.FromSeconds(45);
 
     public static async Task StartReplicasAsync(LocalMachine machine)
@@ -75,6 +77,30 @@ internal static class Daemons
         }
 
         machine.Host.Delete(OutdatedFile);
+    }
+
+    /// <summary>True if every process runs the installed release, and the node knows which replica is the witness.</summary>
+    public static async Task<bool> AreRestartedAsync(LocalMachine machine)
+    {
+        string release = $"{Directory.ResolveLinkTarget(Programs, returnFinalTarget: true)?.FullName ?? Programs}/";
+        string[] clients = ["quorate-node", .. machine.Layout.Replicas.Select(replica => replica.Unit)];
+        string[] knowWitness = machine.Cluster.Witness is { } witness && witness != machine.Node ? clients : [];
+
+        // The upgrade of a container host replaces all its containers.
+        bool IsInstalled(string process) =>
+            machine.IsContainerHost || new FileInfo($"{process}/exe").LinkTarget?.StartsWith(release, StringComparison.Ordinal) == true;
+        static bool HasWitness(string process) =>
+            LinuxHost.LinesOf($"{process}/environ").Any(line => line.Contains(MachineFiles.WitnessVariable, StringComparison.Ordinal));
+        foreach (string unit in clients.Concat([MachineLayout.RepairUnit, MachineLayout.PairUnit, MachineLayout.ProxyUnit]))
+        {
+            if ($"/proc/{await machine.Units.ShowAsync(unit, "MainPID")}" is not "/proc/0" and var process
+                && !(IsInstalled(process) && (HasWitness(process) || !knowWitness.Contains(unit))))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Asks the scheduler's decision for a drain. The machine that was restarted just before may still be catching up.</summary>

@@ -82,9 +82,10 @@ internal sealed class MachineStore(LocalMachine machine)
         foreach (string file in layout.CertificateFiles.Where(file => !Certificates.IsWhole(machine.Host.Read(file))
             || !layout.AliasesOf(file).All(name => Certificates.HasName(machine.Host.Read(file), name))))
         {
-            Write(Issue(layout, file));
+            Write(await RenewAsync(layout, file));
         }
 
+        machine.Host.Delete(MachineFiles.Withdrawn(cluster, state.Node));
         GeneratedFile[] ofHost = MachineLayout.When(
             machine.IsContainerHost && layout.Role.IsWitness, new GeneratedFile(HostCompose.WitnessDropIn, $"{MachineFiles.Notice}\n"));
         await WriteAsync([.. MachineFiles.Of(cluster, state, machine.Host.Read), .. ofHost]);
@@ -92,11 +93,14 @@ internal sealed class MachineStore(LocalMachine machine)
     }
 
     /// <summary>A new certificate for one of the layout's files.</summary>
-    public GeneratedFile Issue(MachineLayout layout, string file, bool keepsKey = true) => new(
-        file,
-        Certificates.Issue(
-            layout.Cluster, layout.Node, machine.Host.Time.GetUtcNow(), keepsKey ? machine.Host.Read(file) : "", layout.AliasesOf(file)),
-        "root");
+    public async Task<GeneratedFile> RenewAsync(MachineLayout layout, string file, bool keepsKey = true) =>
+        new(file, await IssueAsync(layout, file, keepsKey ? machine.Host.Read(file) : ""), "root");
+
+    /// <summary>A certificate with its key. The witness lacks the authority's key, and so asks a server.</summary>
+    public async Task<string> IssueAsync(MachineLayout layout, string file, string previous) => layout.Cluster.Secrets is not null
+        ? Certificates.Issue(layout.Cluster, layout.Node, machine.Host.Time.GetUtcNow(), previous, layout.AliasesOf(file))
+        : (await machine.Peers.SendToAnyAsync(SetupRequest.Issue, ask => ask with { CertificateFile = file, Certificate = previous })).Text
+            ?? throw new SetupException("the server issued no certificate");
 
     public Task RegenerateAsync() => UpdateAsync(() => Task.FromResult(machine.Cluster));
 

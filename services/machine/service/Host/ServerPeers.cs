@@ -19,25 +19,50 @@ internal sealed class ServerPeers(LocalMachine machine)
     /// <summary>A machine of another founding knows no secret of this one, and so responds only to a fetch. That fails here.</summary>
     public async Task<SetupResponse> SendAsync(string server, string action, ClusterRecord? record = null)
     {
-        SetupResponse response =
-            await machine.Host.SendAsync(server, new(action, machine.Node, machine.Secret) { Cluster = record }, machine.Cancellation);
+        SetupRequest request = Request(server, action) with { Cluster = server == record?.Witness ? record.CopyFor(server) : record };
+        SetupResponse response = await machine.Host.SendAsync(server, request, machine.Cancellation);
         return response.Facts?.Exclusion is { } exclusion ? throw new SetupException(exclusion.Text)
             : action == SetupRequest.Fetch && response.RequireFacts(server).Founding != machine.Cluster.Founding
                 ? throw new SetupException($"{server} belongs to another founding of the cluster")
-            : response;
+            : Checked(server, response);
+    }
+
+    /// <summary>A request from this machine, with the secret that it shows to the other.</summary>
+    public SetupRequest Request(string server, string action) => new(
+        action, machine.Node,
+        machine.Store.FindCluster() is { } own && own.Find(machine.Node) is { } self ? own.Toward(self, server).Secret : machine.Secret);
+
+    /// <summary>Asks the first server that responds, for a machine that is not a server.</summary>
+    public async Task<SetupResponse> SendToAnyAsync(string action, Func<SetupRequest, SetupRequest> complete)
+    {
+        ClusterRecord own = machine.Cluster;
+        SetupException failure = new("no server responds") { IsTransient = true };
+        foreach (string server in Others(own).OrderBy(server => server != own.Get(machine.Node).Sponsor))
+        {
+            switch (await SendAsync(server, SetupRequest.Fetch).OrNullAsync())
+            {
+                case { KnowsIdentities: true, Cluster: not null }:
+                    return await machine.Host.SendAsync(server, complete(Request(server, action)), machine.Cancellation);
+                case { KnowsIdentities: false }:
+                    failure = new($"install release 0.6.0 or later on {server} first");
+                    break;
+            }
+        }
+
+        throw failure;
     }
 
     /// <summary>Fetches from a machine of any founding. The response always has facts.</summary>
     public async Task<SetupResponse> AskAsync(string server, TimeSpan timeMax, bool seeksNamesake = false)
     {
-        SetupRequest request = new(SetupRequest.Fetch, machine.Node, machine.Secret) { SeeksNamesake = seeksNamesake };
+        SetupRequest request = Request(server, SetupRequest.Fetch) with { SeeksNamesake = seeksNamesake };
         SetupResponse response = await machine.WithinAsync(timeMax, limit => machine.Host.SendAsync(server, request, limit));
         response.RequireFacts(server);
-        return response;
+        return Checked(server, response);
     }
 
     public Task SendAsync(string server, string action, RotationStep step) =>
-        machine.Host.SendAsync(server, new(action, machine.Node, machine.Secret) { Step = step }, machine.Cancellation);
+        machine.Host.SendAsync(server, Request(server, action) with { Step = step }, machine.Cancellation);
 
     /// <summary>Prints a warning and returns null if the request fails.</summary>
     public async Task<SetupResponse?> TrySendAsync(string server, string action, ClusterRecord? record = null)
@@ -60,7 +85,7 @@ internal sealed class ServerPeers(LocalMachine machine)
         ClusterRecord own = machine.Cluster;
         string[] servers = Others(own);
         SetupResponse?[] responses = await Task.WhenAll(servers.Select(server => TrySendAsync(server, SetupRequest.Fetch)));
-        SetupResponse? newest = responses.MaxBy(response => response?.Revision);
+        SetupResponse? newest = responses.Where((_, index) => servers[index] != own.Witness).MaxBy(response => response?.Revision);
         return (newest?.Revision > own.Revision ? newest.Cluster : own, [.. servers.Where((_, index) => responses[index] is not null)]);
     }
 
@@ -90,4 +115,8 @@ internal sealed class ServerPeers(LocalMachine machine)
                 : throw new SetupException($"the change needs a second server; check {string.Join(", ", peers)}") { IsTransient = true };
         });
     }
+
+    /// <summary>The witness only votes: it speaks under its own name, and no record is taken from it.</summary>
+    private SetupResponse Checked(string server, SetupResponse response) => server != machine.Cluster.Witness ? response
+        : response with { Cluster = null, Facts = response.Facts is { } facts ? facts with { Node = server } : null };
 }

@@ -3,7 +3,7 @@ using Quorate.Machine.Service.Host;
 
 namespace Quorate.Machine.Service.Joining;
 
-/// <summary><c>quorate certificates renew</c>. Only servers have certificates, and each issues its own.</summary>
+/// <summary><c>quorate certificates renew</c>. Each server issues its own certificates, and the witness's.</summary>
 internal static class CertificateRenewal
 {
     public static Task RenewIfDueAsync(LocalMachine machine) =>
@@ -15,7 +15,7 @@ internal static class CertificateRenewal
         await machine.Store.UpdateAsync(async () =>
         {
             await machine.Store.WriteAsync(
-                [.. machine.Layout.CertificateFiles.Select(file => machine.Store.Issue(machine.Layout, file, keepsKeys))]);
+                await Task.WhenAll(machine.Layout.CertificateFiles.Select(file => machine.Store.RenewAsync(machine.Layout, file, keepsKeys))));
             return machine.Cluster;
         });
         // Quorate's daemons check the file at each handshake.

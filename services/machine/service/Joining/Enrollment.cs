@@ -86,6 +86,7 @@ internal static class Enrollment
             new(action, name, secret)
             {
                 Token = $"{token}", Kind = kind, Address = address?.ToString(), Replaces = replaces, KnowsFoundings = true,
+                KnowsIdentities = true,
             },
             machine.Cancellation);
 

@@ -36,6 +36,8 @@ internal static class MachineRefresh
             await new EngineRestart(steps, machine).RunAsync();
             await steps.RunAsync("restart the daemons", () => Daemons.RestartAsync(machine));
         }
+
+        await (steps.IsDryRun ? Task.CompletedTask : IdentityChange.TakePartAsync(machine));
     }
 
     /// <summary>Every hour: fetches missed changes, and renews the certificates if they are due.</summary>
@@ -49,7 +51,7 @@ internal static class MachineRefresh
             await MachineExclusion.BeginAsync(exclusion, machine);
         }
 
-        if (machine.Store.FindExclusion()?.Kind == Exclusion.Removed && machine.Cluster.Secrets is not null)
+        if (machine.Store.FindExclusion()?.Kind == Exclusion.Removed && machine.Cluster.RunsReplica(machine.Node))
         {
             // A server that was removed while it was down still has the passwords.
             await MachineCleanup.StopAsync(machine);
@@ -58,6 +60,7 @@ internal static class MachineRefresh
         if (machine.Store.FindExclusion() is null)
         {
             await UpdateServerAsync(await machine.Peers.StoreAsync(newest), adapts: !isInChange, machine);
+            await IdentityChange.TakePartAsync(machine);
         }
     }
 
@@ -90,7 +93,7 @@ internal static class MachineRefresh
     {
         try
         {
-            SetupRequest request = new(SetupRequest.CheckAddress, machine.Node, machine.Secret) { Address = address.ToString() };
+            SetupRequest request = machine.Peers.Request(server, SetupRequest.CheckAddress) with { Address = address.ToString() };
             await machine.Host.SendAsync(server, request, machine.Cancellation);
         }
         catch (SetupException failure) when (failure.IsTransient)

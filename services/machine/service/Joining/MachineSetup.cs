@@ -90,16 +90,17 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
     private async Task FetchConfigurationAsync()
     {
         using RunningCluster running = new(machine);
-        string active = await running.ReadConfigurationAsync();
+        NodeEntry entry = new(role.Node, machine);
+        string active = await entry.ReadAsync();
         if (!role.IsWitness && !NodeList.Contains(active, role.Node))
         {
             IEnumerable<NodeView> online = (await running.ReadAsync()).Nodes.Where(known => known.State == NodeState.Online);
             NodeList.RequireRoomForNode(active, online.Select(known => known.Name.Value));
             machine.Store.Save(machine.State with { AwaitsVote = true });
-            await running.EditAsync(text => NodeList.Add(text, role.Node));
+            active = await entry.EditAsync(EntryEdit.Add);
         }
 
-        await machine.Store.WriteClusterConfAsync(await running.ReadConfigurationAsync());
+        await machine.Store.WriteClusterConfAsync(active);
     }
 
     private async Task StartNodeAsync()
@@ -109,7 +110,7 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
         await running.AwaitOnlineAsync(role.Node);
         if (machine.State.AwaitsVote)
         {
-            await running.EditAsync(text => NodeList.GiveVote(text, role.Node));
+            await new NodeEntry(role.Node, machine).EditAsync(EntryEdit.GiveVote);
         }
     }
 
@@ -139,7 +140,8 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
         if (cluster.IsPair)
         {
             // init prints the advice after its join command.
-            if (Member.Sponsor is not null && LayoutChange.Advice(cluster, await running.ReadConfigurationAsync()) is { } advice)
+            if (Member.Sponsor is not null && cluster.Witness is null
+                && LayoutChange.Advice(cluster, await new NodeEntry(role.Node, machine).ReadAsync()) is { } advice)
             {
                 machine.Host.Log(LogEvent.Progress, advice);
             }

@@ -174,7 +174,8 @@ internal sealed class NodeRemoval(string node, LocalMachine machine)
         }
 
         // A trial, so that an impossible edit is refused before any service moves.
-        NodeList.Remove(await running.ReadConfigurationAsync(), node);
+        NodeEntry entry = new(node, machine);
+        NodeList.Remove(await entry.ReadAsync(), node);
         bool isOnline = configured.State == NodeState.Online;
         SetupException.ThrowIfAny(
         [
@@ -197,7 +198,7 @@ internal sealed class NodeRemoval(string node, LocalMachine machine)
 
         await steps.RunAsync(
             $"remove {node} from cluster.conf, with its fence methods and failover domain entries (join --replace would keep them)",
-            () => running.EditAsync(text => NodeList.Remove(text, node)));
+            () => entry.EditAsync(EntryEdit.Remove));
     }
 
     private async Task StopNodeAsync(RunningCluster running, bool isQuorate)

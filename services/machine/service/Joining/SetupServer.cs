@@ -18,19 +18,27 @@ internal static class SetupServer
     private const int SecretCharactersMax = 128;
 
     /// <exception cref="SetupException">The sender may not make this request.</exception>
-    public static void Authorize(ClusterRecord cluster, SetupRequest request, DateTimeOffset now)
+    public static void Authorize(ClusterRecord cluster, string self, SetupRequest request, DateTimeOffset now)
     {
         bool isJoining = request.Action is SetupRequest.Check or SetupRequest.Join;
         if (isJoining)
         {
             JoinToken.Parse(request.Token ?? "").Verify(cluster.RequireSecrets(), now);
-            SetupException.ThrowIfAny([request.KnowsFoundings ? null : "install release 0.5.0 or later on the joining machine first"]);
+            string? release = !request.KnowsIdentities && cluster.Identities != IdentityStep.None ? "0.6.0"
+                : request.KnowsFoundings ? null : "0.5.0";
+            SetupException.ThrowIfAny([release is null ? null : $"install release {release} or later on the joining machine first"]);
         }
 
         bool isAllowed = isJoining ? request.Secret.Length is >= SecretCharactersMin and <= SecretCharactersMax
-            : IsMember(cluster, request)
-                && (request.Action is SetupRequest.Fetch or SetupRequest.Leave or SetupRequest.ConfirmRotation
-                    || cluster.RunsReplica(request.Node));
+            : IsMember(cluster, self, request) && request.Action switch
+            {
+                SetupRequest.Fetch => true,
+                SetupRequest.Leave or SetupRequest.ConfirmRotation or SetupRequest.ConfirmIdentity => cluster.IsServer(self),
+                SetupRequest.EditEntry => cluster.IsServer(self) && request.Node != cluster.Witness,
+                SetupRequest.Issue => request.Node == cluster.Witness,
+                SetupRequest.CheckAddress => cluster.RunsReplica(request.Node),
+                _ => cluster.IsServer(request.Node),
+            };
         if (!isAllowed)
         {
             throw new SetupException("the sender is not authorized. If it joined recently, run on this server: quorate node refresh");
@@ -43,15 +51,17 @@ internal static class SetupServer
         if (request.Action == SetupRequest.Fetch)
         {
             // The revision alone tells a machine whether it was removed or this server is behind.
+            bool isMember = IsMember(cluster, machine.Node, request);
             return new()
             {
-                Revision = cluster.Revision, Cluster = IsMember(cluster, request) ? cluster.CopyFor(request.Node) : null,
+                Revision = cluster.Revision, Cluster = isMember ? cluster.CopyFor(request.Node) : null, KnowsIdentities = true,
+                IsRestarted = isMember && cluster.Identities == IdentityStep.None && await Daemons.AreRestartedAsync(machine),
                 Term = machine.Standing.Term, KnowsProxies = !EngineAccounts.IsShared(EngineUnit.Broker, machine.Host.Read),
-                Facts = await OwnFacts.ReadAsync(request, IsMember(cluster, request), machine),
+                Facts = await OwnFacts.ReadAsync(request, isMember, machine),
             };
         }
 
-        Authorize(cluster, request, machine.Host.Time.GetUtcNow());
+        Authorize(cluster, machine.Node, request, machine.Host.Time.GetUtcNow());
         machine.Store.RequireNoExclusion();
         if (request.Token is not null)
         {
@@ -73,6 +83,13 @@ internal static class SetupServer
                 return new();
             case SetupRequest.CheckDatabase:
                 return new() { PostgresVersion = await DatabaseUpgrade.CheckServerAsync(machine) };
+            case SetupRequest.EditEntry:
+                return new() { Text = await new NodeEntry(request.Node, machine).EditAsync(request.Edit) };
+            case SetupRequest.Issue:
+                MachineLayout layout = new(cluster, request.Node);
+                string file = Array.Find(layout.CertificateFiles, own => own == request.CertificateFile)
+                    ?? throw new SetupException($"{request.Node} has no such certificate");
+                return new() { Text = await machine.Store.IssueAsync(layout, file, request.Certificate ?? "") };
             case SetupRequest.Report:
                 return new() { Files = await MachineReport.CollectAsync(request.Since, request.Until, machine) };
             default:
@@ -109,11 +126,13 @@ internal static class SetupServer
         SetupRequest.AdvanceRotation => RotationRun.AdvanceAsync(request.Step, machine),
         SetupRequest.ApplyRotation => new RotationPart(machine).ApplyAsync(),
         SetupRequest.ConfirmRotation => machine.Peers.ChangeAsync(newest => SecretRotation.Confirm(newest, request.Node, request.Step)),
+        SetupRequest.ConfirmIdentity =>
+            IdentityChange.AdvanceAsync(request.Identities == IdentityStep.Offered ? request.Node : null, machine),
         SetupRequest.Restart => Daemons.RestartAsync(machine),
         SetupRequest.RestartReplicas => Daemons.RestartReplicasAsync(machine),
         _ => throw new SetupException("this server does not support the request; upgrade it"),
     };
 
-    private static bool IsMember(ClusterRecord cluster, SetupRequest request) =>
-        cluster.Find(request.Node) is { } member && member.Identities().Any(each => Secrets.AreEqual(each.Secret, request.Secret));
+    private static bool IsMember(ClusterRecord cluster, string self, SetupRequest request) =>
+        cluster.AcceptedBy(self).Any(member => member.Name == request.Node && Secrets.AreEqual(member.Secret, request.Secret));
 }

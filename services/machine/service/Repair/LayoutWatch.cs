@@ -8,6 +8,7 @@ namespace Quorate.Machine.Service.Repair;
 internal sealed class LayoutWatch(LocalMachine machine)
 {
     private const string WitnessKind = "witness";
+    private const string CredentialsKind = "credentials";
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(10);
 
     private Moment _sinceStatus = machine.Mark();
@@ -26,7 +27,22 @@ internal sealed class LayoutWatch(LocalMachine machine)
                 : $"Run quorate node token here, and on {cluster.Members.First(member => !cluster.IsServer(member.Name)).Name}: "
                     + "quorate join --server TOKEN");
 
-    public IEnumerable<ServerProblem> Problems(ClusterRecord cluster) =>
+    public IEnumerable<ServerProblem> Problems(ClusterRecord cluster) => OfUnits(cluster).Concat(OfCredentials(cluster));
+
+    private static ServerProblem[] OfCredentials(ClusterRecord cluster) => cluster switch
+    {
+        { Identities: not IdentityStep.Enforced } =>
+        [
+            new(CredentialsKind, ServerProblem.Note, "Every machine still has an operator's token, as in release 0.5.0",
+                $"Install this release on {(IdentitySteps.Pending(cluster) is [_, ..] nodes ? string.Join(", ", nodes) : "all machines")}, "
+                + "and run there: quorate node refresh --restart"),
+        ],
+        { WitnessKnewSecrets: true } =>
+            [new(CredentialsKind, ServerProblem.Note, "The witness has had the present secrets", "Run on a server: quorate rotate")],
+        _ => [],
+    };
+
+    private IEnumerable<ServerProblem> OfUnits(ClusterRecord cluster) =>
         cluster.IsPair ? [.. OfPair(), .. OfDaemons(), .. _witness is { } witness ? [witness] : Array.Empty<ServerProblem>()]
         : [.. OfLayout(cluster) is { } problem ? [problem] : OfDaemons(), .. cluster.HasBrokerProxies ? OfProxy() : []];
 

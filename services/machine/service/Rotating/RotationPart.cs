@@ -17,19 +17,25 @@ internal sealed class RotationPart(LocalMachine machine)
             return;
         }
 
-        if (cluster.Secrets is not null)
+        if (cluster.RunsReplica(machine.Node))
         {
             // The engines read the authorities only at their start. A restart also ends the sessions of the old passwords.
             await (cluster.Rotation == RotationStep.Switch
                 ? SwitchAsync() : new EngineRestart(new(machine.Host, isDryRun: false), machine) { IsRequired = true }.RunAsync());
         }
 
-        string server = cluster.Secrets is null ? machine.Peers.Others(cluster)[0] : machine.Node;
+        string server = cluster.IsServer(machine.Node) ? machine.Node : machine.Peers.Others(cluster)[0];
         await Retry.DoAsync(server, () => machine.Peers.SendAsync(server, SetupRequest.ConfirmRotation, cluster.Rotation), machine);
     }
 
     private async Task SwitchAsync()
     {
+        if (!machine.Cluster.IsServer(machine.Node))
+        {
+            await CertificateRenewal.RenewLocalAsync(machine, keepsKeys: false);
+            return;
+        }
+
         await Retry.DoAsync("the engines", new PasswordWatch(machine).CheckAsync, machine);
         await CertificateRenewal.RenewLocalAsync(machine, keepsKeys: false);
         await Retry.DoAsync(

@@ -17,7 +17,7 @@ internal sealed class RotationRun(SetupSteps steps, LocalMachine machine)
     public async Task RunAsync(bool onlyPrepares)
     {
         ClusterRecord cluster = steps.IsDryRun ? machine.Cluster : await machine.Peers.RefreshAsync();
-        if (cluster.Secrets is null)
+        if (!cluster.IsServer(machine.Node))
         {
             SetupException.ThrowIfAny([cluster.Rotation == RotationStep.None ? "no rotation is in progress; begin it on a server" : null]);
             await steps.RunAsync("take part until the rotation ends", FollowAsync);

@@ -12,7 +12,8 @@ internal static class CallerApi
         api.MapGet("/whoami", (ClaimsPrincipal user) => Callers.Of(user)).WithSummary("The name and role of the caller's token.");
 
     /// <summary>The response to a caller who may not give the command; null if it may.</summary>
-    public static IResult? RefusalOf(HttpRequest http, CommandDescription command, ServiceName? service, bool? isForced) =>
-        CommandAccess.RefusalOf(Callers.Of(http.HttpContext.User), command, service, isForced == true) is { } reason
+    public static IResult? RefusalOf(
+        HttpRequest http, CommandDescription command, ServiceName? service, bool? isForced, NodeName? node = null) =>
+        CommandAccess.RefusalOf(Callers.Of(http.HttpContext.User), command, service, isForced == true, node) is { } reason
             ? TypedResults.Problem(reason, statusCode: StatusCodes.Status403Forbidden, title: "not allowed") : null;
 }

@@ -143,7 +143,7 @@ internal static class NodesApi
             return ApiInput.BadRequest(fault);
         }
         CommandDescription described = CommandCatalogue.All.Single(known => known.Name == command);
-        if (CallerApi.RefusalOf(http, described, service: null, command == OrderName.Undrain ? null : body.IsForced) is { } denied)
+        if (CallerApi.RefusalOf(http, described, service: null, command == OrderName.Undrain ? null : body.IsForced, node) is { } denied)
         {
             return denied;
         }

@@ -10,7 +10,8 @@ namespace Quorate.Scheduler.Service.Tokens;
 internal sealed record StoredToken(string Hash, string Name, string Role, long? ExpiresAt)
 {
     /// <summary>Setup generates the tokens of the machines, which cannot work without them.</summary>
-    public bool IsOfMachine => Role is ApiRole.Node or ApiRole.Metrics || Name.StartsWith("root@", StringComparison.Ordinal);
+    public bool IsOfMachine =>
+        Role is ApiRole.Node or ApiRole.Machine or ApiRole.Metrics || Name.StartsWith("root@", StringComparison.Ordinal);
 
     /// <inheritdoc cref="AccessToken.Services"/>
     public IReadOnlyList<ServiceName>? Services { get; init; }

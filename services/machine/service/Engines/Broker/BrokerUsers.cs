@@ -43,7 +43,7 @@ internal static class BrokerUsers
     private static BrokerUser[] All(ClusterRecord cluster) =>
     [
         .. Enum.GetValues<BusParty>().Where(party => party != BusParty.Executor).Select(party => User(cluster, party, "")),
-        .. cluster.Members.Select(member => User(cluster, BusParty.Executor, member.Name)),
+        .. BrokerAccounts.Nodes(cluster).Select(node => User(cluster, BusParty.Executor, node)),
     ];
 
     private static BrokerUser User(ClusterRecord cluster, BusParty party, string node) =>

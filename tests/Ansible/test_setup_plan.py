@@ -37,6 +37,9 @@ class When_the_setup_is_planned(unittest.TestCase):
     def test_a_witness_issues_no_token(self) -> None:
         self.assertEqual(("", "a", ["b"], ""), plan("wab", witnesses="w", w=NODE | {"is_witness": True}, a=SERVER, b=BLANK))
 
+    def test_a_roll_begins_on_a_server(self) -> None:
+        self.assertEqual(("", "b", [], ""), plan("ab", a=NODE, b=SERVER))
+
     def test_a_complete_cluster_needs_no_server(self) -> None:
         self.assertEqual(("", "", [], ""), plan("b", a=SILENT, b=NODE))
 

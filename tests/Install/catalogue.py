@@ -15,6 +15,7 @@ import fencing
 import guide_stories
 import honesty
 import host_stories
+import identities
 import images
 import installation
 import isolation
@@ -61,6 +62,7 @@ CONTAINERS = Needs("containers", THREE, container_stories.install, lambda _: ima
 HOSTS = Needs("hosts", THREE, host_stories.install, lambda _: images.engine_image(is_bare=True), "host", has_workload=False)
 GUESTS = Needs("guests", HOSTED, Cluster.install, lambda options: images.guest_image(options.directory), "guest", (CLIENT,), False)
 GUEST_PAIR = replace(GUESTS, name="guest-pair", layout=PAIR, install=Pair.install)
+GROWING = Needs("layouts", ONE_SERVER, installation.install, spares=NAMES[2:])
 BLANK = Needs("setup", THREE, None, has_workload=False)
 WITH_DATABASES = replace(BLANK, layout=PAIR, image=CLONES.image)
 
@@ -74,7 +76,7 @@ INCIDENT_MODULES = {
     "planned": (DAEMONS + SETUP[:2], 60), "overlaps": (DAEMONS, 120), "process_storm": (DAEMONS, 150), "honesty": (PRODUCT, 120),
     "replacements": (SETUP, 180), "rollbacks": (ENGINES + SETUP[:2], 150), "starvation": (DAEMONS + SETUP[:2], 150),
     "interrupted_copies": (ENGINES, 90), "server_stories": (SETUP, 90), "partial_faults": (DAEMONS, 90), "crowd": (DAEMONS, 360),
-    "rolls": (DAEMONS + SETUP[:2], 150), "successors": (DAEMONS, 90),
+    "rolls": (DAEMONS + SETUP[:2], 150), "successors": (DAEMONS, 90), "identities": (SETUP, 30),
 }
 
 
@@ -221,8 +223,8 @@ CATALOGUE: list[Story | Suite] = [
     *_suites(),
     *_incidents(),
     *_group(BLANK, setup_stories.STORIES, setup_stories.play, SETUP, 400),
-    Story(Needs("layouts", ONE_SERVER, installation.install, spares=NAMES[2:]), "changes",
-          lambda stage: layout_changes.change_layouts(stage.judge, stage.options.step),
+    Story(GROWING, "plain-node", lambda stage: identities.plain_node(stage.judge), sources_of(identities.plain_node), SETUP, 90),
+    Story(GROWING, "changes", lambda stage: layout_changes.change_layouts(stage.judge, stage.options.step),
           sources_of(layout_changes.change_layouts), SETUP, 900, destroys=True),
     *_upgrades(),
     _fault(CLONES, "frozen-nginx", honesty.frozen_nginx, RESOURCES, 60),

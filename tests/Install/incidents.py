@@ -12,6 +12,7 @@ import false_fences
 import faults
 import fence_rules
 import honesty
+import identities
 import interrupted_copies
 import network
 import partial_faults
@@ -195,6 +196,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "servers-cut": switch.servers_cut,
         "replace-witness": partial(replacements.replace, role="witness"),
         "roll": rolls.reboots,
+        "witness-files": identities.witness_files,
         "witness-loss": two_servers.witness_loss,
         "witness-size": two_servers.witness_size,
     },
@@ -204,7 +206,7 @@ NEED_FENCE_DEVICES = (
     "pause-machine", "hang-node", "starved-machine", "replace", "replace-address", "pause-quorum-fenced", "hung-engines",
     *switch.INCIDENTS, *false_fences.INCIDENTS,
 )
-_NOT_IN_STORMS = ("witness-size", "both-forced", "slow-device", "roll")
+_NOT_IN_STORMS = ("witness-files", "witness-size", "both-forced", "slow-device", "roll")
 
 _FAMILIES: tuple[dict[str, Fault], ...] = (
     *faults.FAMILIES, *process_faults.FAMILIES, {"process-storm": process_storm}, replacements.FAMILY, rollbacks.FAMILY,

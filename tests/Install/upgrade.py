@@ -4,6 +4,7 @@ import shutil
 from pathlib import Path
 
 import faults
+import identities
 import isolation
 import successors
 from api import Unavailable
@@ -40,6 +41,7 @@ def upgrade(scene: Scene, package: Path, with_debian: bool) -> None:
         judge.expect_redundancy()
     for server in scene.testbed.servers:
         isolation.check_accounts(server)
+    identities.check_limited(scene)
     judge.expect_recovery()
     if with_debian:
         _upgrade_debian(scene)

@@ -49,10 +49,10 @@ def setup_plan(survey: Sequence[Mapping[str, Any]], hosts: Sequence[str], witnes
     clusters = {machine["cluster_id"]: host for host, machine in members.items()}
     if len(clusters) > 1:
         return _plan(problem=f"{' and '.join(clusters.values())} belong to different clusters; give each cluster its own group")
-    if not pending:
-        return _plan()
     if servers := [host for host, machine in members.items() if machine["is_server"] and machine["is_complete"]]:
         return _plan(sponsor=servers[0], joiners=pending)
+    if not pending:
+        return _plan()
     if not members and silent:
         return _plan(problem=f"no cluster was created, because {', '.join(silent)} did not respond and may already have one")
     founders = [host for host in pending if host not in witnesses and (not members or machines[host].get("is_founder"))]

@@ -16,6 +16,7 @@
     names: >-
       {% for host in groups[quorate_group] if host in ansible_play_batch and host not in _quorate_witnesses.split(',')
       and hostvars[host]._quorate_running.stdout %}{{ hostvars[host].quorate_node_name | default(host) }},{% endfor %}
+  delegate_to: "{{ _quorate_plan.sponsor or inventory_hostname }}"
   changed_when: true
   any_errors_fatal: true
   when: inventory_hostname == _quorate_surveyor and names != ""

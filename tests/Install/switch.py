@@ -46,7 +46,7 @@ def outage(scene: Scene, seconds: int, is_one_late: bool = False) -> None:
 
 
 def servers_cut(scene: Scene) -> None:
-    """The standby's node can take no operations, so the witness must stop renewing it. Its return must disturb no service."""
+    """The standby's node can take no operations, so the witness must not keep it online. Its return must disturb nothing."""
     standby = scene.victim("standby")
     fences = scene.testbed.fence_device.switched_off.count(standby.name)
     network.drop_between(standby.name, scene.peer(standby).name)
@@ -54,7 +54,8 @@ def servers_cut(scene: Scene) -> None:
     scene.judge.touch()
     scene.judge.hold(REJOIN_SECONDS)
     scene.judge.expect_service([standby.name])
-    scene.judge.expect_text(scene.peer(standby), "quorate status", "receives nothing over the bus")
+    if any(node["name"] == standby.name and node["state"] == "online" for node in scene.judge.api.get("/api/cluster")["nodes"]):
+        scene.judge.report(f"{standby.name} is online, although it reaches only the witness")
     if scene.testbed.fence_device.switched_off.count(standby.name) > fences + 1:
         scene.judge.report(f"{standby.name} was fenced again, although it ran no service")
     scene.judge.touch(*scene.layout.servers)  # services fail back

@@ -29,6 +29,7 @@ internal static class Coverage
         : broken is >= Mutation.PromotionBeforeFencing and <= Mutation.FollowerStopsLast ? Schedule.FirstCloneSeed
         : broken is Mutation.FencesOutOfTurn ? Schedule.FirstSiteSeed + 36_000 // Few schedules let two commands cross.
         : broken is Mutation.FenceOrderForgotten ? Schedule.FirstSiteSeed + 4_500
+        : broken is Mutation.WitnessNotAsked ? Schedule.FirstSiteSeed
         : broken >= Mutation.NeverTakesOver ? Schedule.FirstSuccessorSeed
         : broken >= Mutation.GivenUpIgnored ? Schedule.FirstEditSeed
         : broken >= Mutation.RollingUnchecked ? Schedule.FirstHonestySeed

@@ -368,4 +368,7 @@ internal enum Mutation
 
     /// <summary>S19: an incarnation counts as ended before the device has reported that it is off.</summary>
     EndedBeforeStatus,
+
+    /// <summary>S20: a node that has a server's extension does not ask the witness for its vote.</summary>
+    WitnessNotAsked,
 }

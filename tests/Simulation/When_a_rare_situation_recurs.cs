@@ -35,13 +35,13 @@ public sealed class When_a_rare_situation_recurs
         13_000_674, "sends Off to the device of n1", "is gone, I looked", "sends On to the device of n1");
 
     [Fact]
-    public void The_server_that_is_fencing_is_fenced_by_force() => Play(
-        5_008_254, "quorum 1: sends Off to the device of n2", "operator: fence n1 n1-1 --force",
+    public void The_server_that_is_fencing_is_fenced_by_force() => PlayAroundPowerOff(
+        "quorum 1: sends Off to the device of n2", "operator: fence n1 n1-1 --force",
         "Fencing of node n1 requested (fence1): Success", "n2 is off: Fenced", "n1 is off: Fenced");
 
     [Fact]
-    public void The_target_rejoins_before_its_device_acts() => Play(
-        5_008_254, "sends Off to the device of n2", "n2-2 becomes Live", "a fence that began before it rejoined has not ended",
+    public void The_target_rejoins_before_its_device_acts() => PlayAroundPowerOff(
+        "sends Off to the device of n2", "n2-2 becomes Live", "a fence that began before it rejoined has not ended",
         "n2 is off: Fenced");
 
     /// <summary>The replica starts again when the data is gone.</summary>
@@ -73,6 +73,26 @@ public sealed class When_a_rare_situation_recurs
     public void The_fence_of_a_replica_waits_for_the_database_while_the_peer_begins_its_own() => Play(
         9_000_689, "quorum 2: Fencing of node n1, incarnation n1-1, begins (claim 1)", "quorum 2: A database statement for fencing failed",
         "pair n1: sends Off to the device of n2", "n2 is off: Fenced", "begins (claim 2)");
+
+    /// <summary>The plan of this seed has a witness.</summary>
+    [Fact]
+    [Trait("Rule", "S20")]
+    public void The_witness_keeps_the_standby_running_for_45_s_after_the_servers_lose_each_other() => Script(5_000_046, world =>
+    {
+        SiteSchedule schedule = new(world, SitePlan.Draw(world.Chance) with { HasDevices = false });
+        Site site = schedule.Site;
+        world.RunUntil(SettledAt);
+        SiteMachine standby = site.Servers.Single(server => server.Postgres != site.Database.Primary);
+        int[] Running() => [.. site.Servers.OrderBy(server => server == standby).Select(server => server.Node?.Running.Count ?? 0)];
+        (int[] before, standby.IsSilent, site.AreServersApart) = (Running(), true, true);
+
+        bool hasChanged = world.RunUntil(() => !Running().SequenceEqual(before), 45_000);
+        bool hasMoved = world.RunUntil(() => Running().SequenceEqual([before.Sum(), 0]), 20_000);
+        (standby.IsSilent, site.AreServersApart) = (false, false);
+        schedule.Settle(FirstCheckWithin, "after the link has returned");
+
+        Assert.Equal((Layout.Witness, true, false, true), (site.Layout, before[1] > 0, hasChanged, hasMoved));
+    });
 
     /// <summary>The link returns just after n1 has sent its command. The plan of this seed is a pair with slow devices.</summary>
     [Fact]
@@ -141,6 +161,19 @@ public sealed class When_a_rare_situation_recurs
 
         Assert.Empty(outcome.Violations);
         Assert.Null(FirstMissing(transcript, situation));
+    }
+
+    /// <summary>Varies a plan that cuts n2 off, then fences n1 and ends the cut, until that happens just after the power-off.</summary>
+    private static void PlayAroundPowerOff(params string[] situation)
+    {
+        const ulong Seed = 5_008_254;
+        SitePlan plan = SitePlan.Draw(new Chance(Seed));
+        IEnumerable<List<string>> runs =
+            from variant in Enumerable.Range(0, 60)
+            let steps = plan.Steps.SetItem(0, plan.Steps[0] with { PauseMilliseconds = 5_400 + (variant % 4 * 200) })
+            select Script(Seed + (ulong)variant, world => new SiteSchedule(world, plan with { Steps = steps }).Play());
+
+        Assert.NotNull(runs.FirstOrDefault(transcript => FirstMissing(transcript, situation) is null));
     }
 
     /// <summary>Returns the transcript of steps that have violated no rule.</summary>

@@ -22,6 +22,7 @@ public sealed class When_a_rule_is_broken(ITestOutputHelper output)
         [Mutation.RefusalIgnored] = 1_000_074,
         [Mutation.ReleaseUncompared] = 2_000_178,
         [Mutation.FenceOrderForgotten] = 5_004_600,
+        [Mutation.WitnessNotAsked] = 5_000_046,
         [Mutation.LateLinkIsLost] = 6_000_016,
         [Mutation.SlowIsBroken] = 9_000_026,
         [Mutation.PromotedUncompared] = 9_000_003,

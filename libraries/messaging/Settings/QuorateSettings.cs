@@ -117,6 +117,11 @@ public static class QuorateSettings
         {
             yield return problem;
         }
+        if (options.WitnessUrl.Length > 0 && !(Uri.TryCreate(options.WitnessUrl, UriKind.Absolute, out Uri? witness)
+            && (BadUrls("QuorumUrls", options.QuorumUrls).Any() || options.QuorumAddresses().Contains(witness))))
+        {
+            yield return "Quorate:WitnessUrl must be one of Quorate:QuorumUrls";
+        }
         if (options.RideThroughSeconds < 0)
         {
             yield return "Quorate:RideThroughSeconds must be 0 (off) or more";

@@ -63,6 +63,12 @@ public sealed class QuorateOptions
     /// <summary>Executor and quorum: base addresses of the quorum replicas, separated by commas.</summary>
     public string QuorumUrls { get; set; } = "";
 
+    /// <summary>Executor, quorum and scheduler: the one of <see cref="QuorumUrls"/> from which only a vote is taken.</summary>
+    public string WitnessUrl { get; set; } = "";
+
+    /// <summary>Executor and quorum: takes the place of <see cref="TokenFile"/> for <see cref="WitnessUrl"/>.</summary>
+    public string WitnessTokenFile { get; set; } = "";
+
     /// <summary>Quorum: Patroni's etcd members, separated by commas; empty leaves the leader key of a lost primary to expire.</summary>
     public string EtcdUrls { get; set; } = "";
 
@@ -126,7 +132,7 @@ public sealed class QuorateOptions
     /// <summary>Quorum: if set, the replica begins to fence only while this file exists, and never fences its own node.</summary>
     public string FencePermitFile { get; set; } = "";
 
-    /// <summary>Quorum: the replica uses no bus and runs no fence agent. It only renews and extends leases, and observes.</summary>
+    /// <summary>Quorum: the replica uses no bus and runs no fence agent. Without a <see cref="Database"/>, it only votes.</summary>
     public bool IsWitness { get; set; }
 
     /// <summary>Scheduler: the file in which quorate-repair reports on this machine; empty where that service is not installed.</summary>
@@ -140,6 +146,9 @@ public sealed class QuorateOptions
 
     /// <summary>The list in <see cref="QuorumUrls"/>.</summary>
     public IReadOnlyList<Uri> QuorumAddresses() => [.. Parts(QuorumUrls, ',').Select(static text => new Uri(text))];
+
+    /// <summary><see cref="WitnessUrl"/>; null if it is empty.</summary>
+    public Uri? WitnessAddress() => WitnessUrl.Length == 0 ? null : new Uri(WitnessUrl);
 
     /// <summary>The list in <see cref="EtcdUrls"/>.</summary>
     public IReadOnlyList<Uri> EtcdAddresses() => [.. Parts(EtcdUrls, ',').Select(static text => new Uri(text))];

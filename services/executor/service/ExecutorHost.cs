@@ -38,14 +38,12 @@ public static class ExecutorHost
             FenceTimeout = TimeSpan.FromSeconds(options.FenceTimeoutSeconds),
             StrayCheckInterval = TimeSpan.FromSeconds(options.StrayCheckIntervalSeconds),
             Concurrency = ConcurrencyLimits.Of(options),
-            QuorumUrls = [.. options.QuorumAddresses()],
-            TokenFile = options.TokenFile.Length == 0 ? null : Path.GetFullPath(options.TokenFile),
         };
 
-        if (settings.TokenFile is { } tokenFile)
+        if (options.TokenFile.Length > 0)
         {
             // A file that is not there is a sentence at start, not a lease that is never granted over HTTP.
-            SecretFile.Read(tokenFile);
+            SecretFile.Read(Path.GetFullPath(options.TokenFile));
         }
 
         IServiceCollection services = builder.Services;
@@ -53,7 +51,7 @@ public static class ExecutorHost
         services.Configure<HostOptions>(host => host.ShutdownTimeout = ShutdownTimeMax);
         services.AddSingleton<ExecutorBus>();
         services.AddSingleton<IExecutorBus>(provider => provider.GetRequiredService<ExecutorBus>());
-        services.AddSingleton(provider => new QuorumEndpoints(settings.QuorumUrls, settings.TokenFile));
+        services.AddSingleton(_ => new QuorumEndpoints(options));
         services.AddSingleton(provider => PartsOf(provider, settings, guard, options.RmtabUnit));
         services.AddSingleton<ExecutorLoop>();
         services.AddSingleton<IGaugeSource, LeaseGauge>();

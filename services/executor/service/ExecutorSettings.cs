@@ -15,14 +15,8 @@ public sealed record ExecutorSettings
     /// <summary>The <c>cluster.conf</c> to begin with, while this node has heard of none; empty, or missing, for none.</summary>
     public string ConfigurationFile { get; init; } = "";
 
-    /// <summary>Base addresses of the quorum replicas; empty where heartbeats go over the bus only.</summary>
-    public ImmutableArray<Uri> QuorumUrls { get; init; } = [];
-
     /// <summary>How many operations run at a time.</summary>
     public ConcurrencyLimits Concurrency { get; init; } = ConcurrencyLimits.Of(new());
-
-    /// <summary>Holds the token for those replicas; null where they ask for none.</summary>
-    public string? TokenFile { get; init; }
 
     /// <summary>The directories searched for the agents of <c>unfence</c> devices.</summary>
     public ImmutableArray<string> FenceAgentDirectories { get; init; } = ["/usr/sbin"];

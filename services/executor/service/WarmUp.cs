@@ -3,6 +3,7 @@ using System.Text.Json;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Operations;
+using Quorate.Hosting.Access;
 
 namespace Quorate.Executor.Service;
 
@@ -28,8 +29,8 @@ internal static class WarmUp
         _ = GuardJson.Default.GuardReport;
         _ = JsonSerializerOptions.Web.GetTypeInfo<TakenOperation>();
         _ = GuardJson.Default.GuardRequest;
-        _ = JsonSerializerOptions.Web.GetTypeInfo<NodeHeartbeat>();
-        _ = JsonSerializerOptions.Web.GetTypeInfo<HeartbeatAnswer>();
+        _ = ReplicaClient.Json.GetTypeInfo<NodeHeartbeat>();
+        _ = ReplicaClient.Json.GetTypeInfo<HeartbeatAnswer>();
     }
 
     /// <summary>The first TLS handshake would otherwise parse all certificate authorities of the system.</summary>

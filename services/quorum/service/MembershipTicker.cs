@@ -158,7 +158,8 @@ internal sealed class MembershipTicker(
             Rows = rows.Leases,
             Fences = [.. fences],
         };
-        reading = witness.Annotate(await failsafe.ObserveAsync(reading, Math.Max(view.Highest.Era, beaten.Era), work));
+        int era = Math.Max(view.Highest.Era, beaten.Era);
+        reading = witness.Annotate(await failsafe.ObserveAsync(reading, era, configuration.Current, work));
         return (reading with { RenewalsFailed = view.TakeRenewalsFailed() }, state.Membership, requests);
     }
 

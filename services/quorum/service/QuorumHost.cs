@@ -20,6 +20,7 @@ using Quorate.Quorum.Service.Position;
 using Quorate.Quorum.Service.Restraints;
 using Quorate.Quorum.Service.Store;
 using Quorate.Quorum.Service.Takeovers;
+using Quorate.Quorum.Service.Witnesses;
 
 namespace Quorate.Quorum.Service;
 
@@ -42,6 +43,11 @@ public static class QuorumHost
     /// <exception cref="SettingsException">A setting or the configuration cannot be used; the message says every reason.</exception>
     public static void Configure(WebApplicationBuilder builder, IDatabase? database = null, BusConnection? bus = null)
     {
+        if (WitnessHost.TryConfigure(builder))
+        {
+            return;
+        }
+
         List<string> required = [nameof(QuorateOptions.ConfigurationFile)];
         if (database is null)
         {
@@ -113,7 +119,7 @@ public static class QuorumHost
         AddFailsafe(builder, options, firstOwn);
     }
 
-    /// <summary>All that a witness does without.</summary>
+    /// <summary>A witness that still has the database, during an upgrade from 0.5.0, does without these.</summary>
     private static void AddBus(IServiceCollection services, QuorateOptions options, BusConnection? bus)
     {
         services.AddQuorateEndpoint(Queue, static endpoint => endpoint
@@ -165,6 +171,14 @@ public static class QuorumHost
     {
         ApiAccess.Use(app);
         app.MapQuorateMetrics().RequireAuthorization(ApiRole.Metrics);
+        app.MapGet(ConnectionCheck.Route, static async (QuorateOptions options, CancellationToken cancellation) =>
+            Results.Ok(options.IsWitness ? await ConnectionCheck.RunAsync(ConnectionCheck.ListFile, cancellation) : []))
+            .RequireAuthorization(ApiRole.Node);
+        if (WitnessHost.TryMap(app))
+        {
+            return;
+        }
+
         app.MapQuorateHealth(static services =>
             services.GetRequiredService<ReplicaView>().Membership is null ? "the membership was not read yet" : null);
         app.MapPost("/heartbeats", static async (NodeHeartbeat heartbeat, FailsafeResponder responder, CancellationToken cancellation) =>
@@ -175,18 +189,12 @@ public static class QuorumHost
         app.MapGet(EndedIncarnation.Route, static (EndedIncarnations ends) => ends.List()).RequireAuthorization(ApiRole.Node);
         app.MapPost(EndedIncarnation.Route, static (EndedIncarnation wanted, EndedIncarnations ends, CancellationToken cancellation) =>
             ends.WaitAsync(wanted, cancellation)).RequireAuthorization(ApiRole.Node);
-        app.MapGet(ConnectionCheck.Route, static async (QuorateOptions options, CancellationToken cancellation) =>
-            Results.Ok(options.IsWitness ? await ConnectionCheck.RunAsync(ConnectionCheck.ListFile, cancellation) : []))
-            .RequireAuthorization(ApiRole.Node);
     }
 
     private static void AddFailsafe(WebApplicationBuilder builder, QuorateOptions options, int firstOwn)
     {
         IServiceCollection services = builder.Services;
-
-        // Not options.Replica, whose default changes with every process.
-        string name = builder.Configuration[$"{QuorateOptions.Section}:{nameof(QuorateOptions.Replica)}"] ?? QuorumTables.Prefix;
-        services.AddSingleton<IFailsafeFiles>(_ => new FailsafeFiles(options.StateDirectory, name));
+        FailsafeFiles.Add(builder, options);
         services.AddSingleton<FailsafeKeeper>();
         services.AddSingleton<FailsafeReporter>();
         services.AddSingleton<FailsafeResponder>();

@@ -57,6 +57,23 @@ public sealed class When_machines_join
         Assert.All(paths, path => Assert.DoesNotMatch("postgresql|rabbitmq|scheduler", path));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_replica_of_a_witness_loses_the_database_and_etcd_when_every_machine_is_upgraded(bool isUpgraded)
+    {
+        ClusterRecord cluster = Cluster("a", "b").Admit("w", SecretOf("w"), "a", isWitness: true)
+            with { Identities = isUpgraded ? IdentityStep.Enforced : IdentityStep.Offered };
+
+        GeneratedFile[] files = [.. MachineFiles.Of(cluster.CopyFor("w"), new("w", SecretOf("w")), _ => "")];
+
+        string settings = files.Single(file => file.Path == MachineFiles.DropInOf("quorum")).Text;
+        Assert.All(
+            [DatabaseAccess.Password(cluster, DatabaseAccess.Writer), "Quorate__EtcdUrls", "quorum-token"],
+            text => Assert.Equal(!isUpgraded, files.Any(file => file.Text.Contains(text, StringComparison.Ordinal))));
+        Assert.Equal(isUpgraded, settings.Contains("Quorate__DatabaseFile=\n", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_repeated_join_changes_nothing_and_another_machine_cannot_take_the_name()
     {

@@ -64,7 +64,7 @@ internal sealed class DatabaseCluster : IDatabaseServers
         Machines[machine].Boot();
         Patronis[machine] = machine < Servers.Length ? new PatroniProcess(this, Servers[machine]) : null;
         Patronis[machine]?.Start();
-        Replicas[machine] = new ReleasingReplica(this, ReplicaHosts[machine], Machines[machine].Machine);
+        Replicas[machine] = new ReleasingReplica(this, ReplicaHosts[machine], Machines[machine]);
     }
 
     /// <summary>True when the Patroni of <paramref name="asked"/> responds to another member.</summary>

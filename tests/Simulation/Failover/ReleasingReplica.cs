@@ -1,6 +1,7 @@
-using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core.Peers;
+using Quorate.Quorum.Core.Witnesses;
 using Quorate.Quorum.Service.Peers;
+using Quorate.Quorum.Service.Witnesses;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Leasing;
 
@@ -15,24 +16,36 @@ internal sealed class ReleasingReplica : IPatroniStore
     private readonly DatabaseCluster _cluster;
     private readonly World _world;
     private readonly SilenceWitness _witness;
+    private readonly WitnessVoter _voter;
     private PostgresServer? _primary;
     private int _timeline;
     private long _respondedAt;
     private bool _isOverdue;
 
-    public ReleasingReplica(DatabaseCluster cluster, Host host, Life machine)
+    public ReleasingReplica(DatabaseCluster cluster, Host host, PostgresServer machine)
     {
         (_cluster, _world) = (cluster, cluster.World);
-        Life = _world.NewProcess($"quorum {host}", host, machine);
+        Life = _world.NewProcess($"quorum {host}", host, machine.Machine);
         SimulatedTime time = new(_world, Life, () => SimulatedCluster.Epoch);
-        _witness = new(new(DatabaseCluster.Timing), new QuorateOptions { Replica = $"{Life}" }, Silence, _world.Now, time);
+        _witness = new(new(DatabaseCluster.Timing), new() { Replica = $"{Life}", Node = machine.Name }, Silence, _world.Now, time);
+        _voter = new("witness", $"{_world.Now}", new(), time);
+        if (!cluster.Servers.Contains(machine))
+        {
+            return;
+        }
+
         PeerNetwork peers = new(
             _world, cluster.Network, Life, cluster.Replicas.Length,
-            peer => cluster.Replicas[peer] is { } other ? (other.Life, other._witness) : null);
+            peer => cluster.Replicas[peer] is { } other ? (other.Life, other._witness) : null)
+        {
+            Witness = cluster.Servers.Length == cluster.Replicas.Length ? null
+                : () => cluster.Replicas[^1] is { } other ? (other.Life, other.Respond) : null,
+        };
         LeaderReleaser releaser = new(
             _world.Breaks(Mutation.NeverReleases) ? null : this, new(DatabaseCluster.Timing),
             new ReplicaLog<LeaderReleaser>(_world, Life));
-        _world.Begin(Life, () => new PeerPoller(peers, _witness, releaser, new(DatabaseCluster.Timing), time).RunAsync(default));
+        WitnessLink link = new(new(), new(DatabaseCluster.Timing));
+        _world.Begin(Life, () => new PeerPoller(peers, _witness, releaser, link, new(DatabaseCluster.Timing), time).RunAsync(default));
         _world.After(_world.Chance.Between(1, ProbeInterval), Life, Probe);
     }
 
@@ -78,6 +91,17 @@ internal sealed class ReleasingReplica : IPatroniStore
 
     private static PatroniKeys Forge(PatroniKeys keys, string key, string value) =>
         new(keys.All.SetItem(key, new StoredKey(value, keys.RevisionOf(key))));
+
+    private PeerReport Respond(Briefing briefing)
+    {
+        PeerReport report = _voter.Respond(briefing);
+        if (report.Primary is { } silent)
+        {
+            _cluster.Judge.NoteSilence(Life.Host, _cluster.Servers.Single(server => server.Address == silent.Address), silent.Milliseconds);
+        }
+
+        return report;
+    }
 
     private PrimarySilence? Silence()
     {

@@ -78,7 +78,9 @@ internal sealed class FailsafeJudge
             _cluster.World.Violate($"{report.Replica} reports {report.Subject} while its last extension is in effect");
         }
 
-        if (disk.Leases.Any(lease => lease.IsOpen && FailsafeReport.SubjectOf(lease.Node, lease.Incarnation) == report.Subject))
+        // A server also stores the reports of the witness, which saves no leases.
+        if (disk.Id == report.Replica
+            && disk.Leases.Any(lease => lease.IsOpen && FailsafeReport.SubjectOf(lease.Node, lease.Incarnation) == report.Subject))
         {
             _cluster.World.Violate($"{report.Replica} reports {report.Subject}, which a restart would reopen");
         }

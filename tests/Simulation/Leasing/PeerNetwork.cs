@@ -1,4 +1,5 @@
 using Quorate.Quorum.Core.Peers;
+using Quorate.Quorum.Core.Witnesses;
 using Quorate.Quorum.Service.Peers;
 using Quorate.Tests.Simulation.Engine;
 
@@ -10,17 +11,25 @@ internal sealed class PeerNetwork(World world, Network network, Life life, int c
     private const int LagMax = 900;
     private const int KeptAliveEvery = 300;
 
+    /// <summary>Returns the process of the witness, which is the last replica; null in a layout without one.</summary>
+    public Func<(Life Life, Func<Briefing, PeerReport> Respond)?>? Witness { get; init; }
+
     public int Count => count;
 
-    public Task<PeerReport?> AskAsync(int peer, TimeSpan timeout, CancellationToken cancellation)
+    public bool HasWitness => Witness is not null;
+
+    public Task<PeerReport?> AskAsync(int peer, Briefing? briefing, TimeSpan timeout, CancellationToken cancellation)
     {
         TaskCompletionSource<PeerReport?> response = new();
         World.Event timer = world.After((long)timeout.TotalMilliseconds, life, () => response.TrySetResult(null));
-        if (replicaAt(peer) is var (other, witness))
+        (Life, Func<PeerReport>)? asked = briefing is not null
+            ? Witness?.Invoke() is { } voter ? (voter.Life, () => voter.Respond(briefing)) : null
+            : replicaAt(peer) is var (server, witness) ? (server, witness.Report) : null;
+        if (asked is var (other, respond))
         {
             Post(life, other, () =>
             {
-                PeerReport report = world.Breaks(Mutation.OneVote) ? WithOwnVote(witness.Report()) : witness.Report();
+                PeerReport report = world.Breaks(Mutation.OneVote) ? WithOwnVote(respond()) : respond();
                 Post(other, life, () =>
                 {
                     timer.Cancel();

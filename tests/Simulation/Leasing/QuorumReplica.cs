@@ -14,6 +14,7 @@ using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Position;
 using Quorate.Quorum.Service.Restraints;
 using Quorate.Quorum.Service.Takeovers;
+using Quorate.Quorum.Service.Witnesses;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Sites;
@@ -64,12 +65,18 @@ internal sealed class QuorumReplica : IBusSender
         lag = _world.Breaks(Mutation.ExtendedNodeIsSilent) ? (long)StoreMutations.ExtensionLag.TotalMilliseconds
             : _world.Breaks(Mutation.ReportTooEarly) ? Hour : 0;
         _clockJump = _world.Breaks(Mutation.RestartSkipsWait) ? Hour : 0;
-        FailsafeReporter failsafe = new(keeper, timing, Log<FailsafeReporter>());
+        WitnessLink link = new(view, timing);
+        Voter = options.IsWitness ? new(installation.Id, $"{_world.Now}", view, time) : null;
+        FailsafeReporter failsafe = new(keeper, link, timing, Log<FailsafeReporter>());
         _witness = new SilenceWitness(timing, options, static () => null, keeper.Begun, time);
         MisledWitness witness = new(_world, _witness, _isOldVersion);
         PeerNetwork peers = new(
             _world, cluster.Network, Life, _isOldVersion ? 0 : cluster.QuorumHosts.Length,
-            at => cluster.QuorumReplicas.ElementAtOrDefault(at) is { _isOldVersion: false } other ? (other.Life, other._witness) : null);
+            at => cluster.QuorumReplicas.ElementAtOrDefault(at) is { _isOldVersion: false } other ? (other.Life, other._witness) : null)
+        {
+            Witness = cluster.Site?.Layout != Layout.Witness ? null
+                : () => cluster.QuorumReplicas.LastOrDefault() is { Voter: { } voter } other ? (other.Life, voter.Respond) : null,
+        };
         if (_world.Breaks(Mutation.SilenceDuringPause))
         {
             _world.After(0, null, peers.KeepAlive);
@@ -89,14 +96,15 @@ internal sealed class QuorumReplica : IBusSender
             _store, configuration, timing, options, failsafe, view, fencing, maintenance, witness, time, generations,
             Log<MembershipTicker>());
         FenceRecorder recorder = new(_store, configuration, view, options, time, generations, _ends, fencing, Log<FenceRecorder>());
-        _loops =
+        PositionKeeper position = new(disk, view, timing, time, Log<PositionKeeper>());
+        _loops = options.IsWitness ? [position.RunAsync] :
         [
-            intake.RunAsync, options.IsWitness ? null : fencing.RunAsync, keeper.RunAsync, ticker.RunAsync, reporter.RunAsync,
+            intake.RunAsync, fencing.RunAsync, keeper.RunAsync, ticker.RunAsync, reporter.RunAsync,
             _cluster.Site is null ? null : debts.RunAsync,
             new MembershipRepublisher(timing, view, this, time).RunAsync,
-            new PositionKeeper(disk, view, timing, time, Log<PositionKeeper>()).RunAsync,
-            new PeerPoller(peers, _witness, new LeaderReleaser(null, timing, Log<LeaderReleaser>()), timing, time).RunAsync,
-            options.IsWitness ? null : _ => cluster.SendOutboxAsync(Life),
+            position.RunAsync,
+            new PeerPoller(peers, _witness, new LeaderReleaser(null, timing, Log<LeaderReleaser>()), link, timing, time).RunAsync,
+            _ => cluster.SendOutboxAsync(Life),
             machine?.Pair is null ? null : _ => machine.Facts.RecordAsync(recorder, Life),
             _world.HasSuccessors && machine?.Pair is null ? recorder.RecordVotedAsync : null,
             _world.HasSuccessors
@@ -106,7 +114,7 @@ internal sealed class QuorumReplica : IBusSender
         RestraintKeeper restraints = new(orders, view, Log<RestraintKeeper>());
         ReplicaTiming acceptance = _world.Breaks(Mutation.AcceptanceTooEarly) ? new(first with { Ttl = StoreMutations.NoWait }) : timing;
         FailsafeReporter reports = _world.Breaks(Mutation.AcceptanceWithoutReports)
-            ? new(keeper, timing, Log<FailsafeReporter>()) // Never ticked, so it misses no report.
+            ? new(keeper, link, timing, Log<FailsafeReporter>()) // Never ticked, so it misses no report.
             : failsafe;
         _consume = message => message switch
         {
@@ -131,11 +139,17 @@ internal sealed class QuorumReplica : IBusSender
 
     public QuorumTiming Timing { get; }
 
+    /// <summary>All that runs on a witness; null on a server.</summary>
+    public WitnessVoter? Voter { get; }
+
     public void Start()
     {
         _world.Tell($"{Life}: starts, ttl {Timing.Ttl.TotalMilliseconds} ms");
-        _cluster.Bus.Consume("quorum", Life, envelope => _consume(envelope.Message));
-        _cluster.Bus.Consume(SimulatedCluster.SeenQueueOf(Life.Host), Life, envelope => _consume(envelope.Message));
+        foreach (string queue in Voter is null ? ["quorum", SimulatedCluster.SeenQueueOf(Life.Host)] : (string[])[])
+        {
+            _cluster.Bus.Consume(queue, Life, envelope => _consume(envelope.Message));
+        }
+
         _loops.OfType<Func<CancellationToken, Task>>().ToList().ForEach(loop => _world.Begin(Life, () => loop(CancellationToken.None)));
     }
 
@@ -143,12 +157,12 @@ internal sealed class QuorumReplica : IBusSender
     public void Hear(NodeHeartbeat heartbeat, Action<HeartbeatAnswer> respond) => _world.Begin(Life, async () =>
     {
         _cluster.SuccessorJudge.NoteHeartbeat(Life.Host, heartbeat.Incarnation);
-        if (await _responder.RespondAsync(Received(heartbeat), CancellationToken.None) is not { } answer)
+        if ((Voter?.Respond(heartbeat) ?? await _responder.RespondAsync(Received(heartbeat), CancellationToken.None)) is not { } answer)
         {
             return;
         }
 
-        if (answer is { Verdict: HeartbeatVerdict.Extended, FailsafeReplica: { } id })
+        if (answer is { Verdict: HeartbeatVerdict.Extended, TtlMilliseconds: > 0, FailsafeReplica: { } id })
         {
             _cluster.FailsafeJudge.CheckExtension(id, answer);
         }

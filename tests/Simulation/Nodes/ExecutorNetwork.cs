@@ -4,6 +4,7 @@ using Quorate.Executor.Service.Bus;
 using Quorate.Executor.Service.Leases;
 using Quorate.Hosting.Bus;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Successors;
 
 namespace Quorate.Tests.Simulation.Nodes;
@@ -19,6 +20,7 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
     private readonly World _world = machine.Cluster.World;
     private readonly MessageMutations _mutations = new(machine, judge);
     private readonly StartMessages _starts = new(machine, life);
+    private readonly WitnessVotes _votes = new();
     private HeartbeatAnswer? _lastGrant;
     private bool _forgesRenewal;
 
@@ -101,19 +103,32 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
             return NoProblems;
         }
 
-        foreach (var replica in _cluster.QuorumReplicas)
+        WitnessVotes.Round round = _votes.Begin(heartbeat, answer => Take(answer, Receiver()));
+        foreach (QuorumReplica replica in _cluster.QuorumReplicas)
         {
-            _cluster.Network.Post(machine.Host, replica.Life, LagMax, () => replica.Hear(AsSent(heartbeat), answer =>
-                _cluster.Network.Post(replica.Life.Host, life, LagMax, () => Take(answer, Receiver()))));
+            Ask(replica, heartbeat, replica.Voter is null ? TakeOfServer : round.TakeOfWitness);
         }
 
         return NoProblems;
+
+        void Ask(QuorumReplica replica, NodeHeartbeat request, Action<HeartbeatAnswer> take) =>
+            _cluster.Network.Post(machine.Host, replica.Life, LagMax, () => replica.Hear(AsSent(request), answer =>
+                _cluster.Network.Post(replica.Life.Host, life, LagMax, () => take(answer))));
+
+        void TakeOfServer(HeartbeatAnswer answer)
+        {
+            if (round.TakeOfServer(answer) is { } request && _cluster.QuorumReplicas.Last() is { Voter: not null } witness
+                && !_world.Breaks(Mutation.WitnessNotAsked))
+            {
+                Ask(witness, request, round.TakeOfWitness);
+            }
+        }
     }
 
     public Task AwaitEndAsync(
         EndedIncarnation owner, TimeSpan timeout, Action<EndedIncarnation[]> responded, CancellationToken cancellation)
     {
-        foreach (var replica in _cluster.QuorumReplicas.Where(_ => !_world.Breaks(Mutation.NeverTakesOver)))
+        foreach (var replica in _cluster.QuorumReplicas.Where(each => each.Voter is null && !_world.Breaks(Mutation.NeverTakesOver)))
         {
             _cluster.Network.Post(machine.Host, replica.Life, LagMax, () => replica.AwaitEnd(owner, ends =>
                 _cluster.Network.Post(replica.Life.Host, life, LagMax, () => Respond(ends))));

@@ -75,6 +75,9 @@ internal sealed class Site
     /// <summary>From this instant, the devices no longer fail at random.</summary>
     public long DevicesHealAt { get; set; } = long.MaxValue;
 
+    /// <summary>The servers reach only the witness.</summary>
+    public bool AreServersApart { get; set; }
+
     public bool IsRedundant =>
         Database.Primary is not null && (Pair?.IsRedundant ?? Trio?.Etcd.Keys.Synchronous.Length == Servers.Length - 1);
 
@@ -88,7 +91,8 @@ internal sealed class Site
         _ => throw new ArgumentOutOfRangeException(nameof(host), host, "it has no machine"),
     }];
 
-    private static bool AreLinked(SiteMachine one, SiteMachine other) => one == other || (one.HasLink && other.HasLink);
+    private bool AreLinked(SiteMachine one, SiteMachine other) =>
+        one == other || (one.HasLink && other.HasLink && !(AreServersApart && one.Node is not null && other.Node is not null));
 
     private bool Passes(Host from, Host to) => (from, to) switch
     {

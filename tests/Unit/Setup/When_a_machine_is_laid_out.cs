@@ -34,7 +34,7 @@ public sealed class When_a_machine_is_laid_out
     [Theory]
     [InlineData("a", "b", "8081 8084 8080 5681 2389 2390 5442 8018 8085 2391")]
     [InlineData("a", "w", "8081 8084 2389 2390")]
-    [InlineData("w", "a", "8081 8084 2389 2390 5442 8018")]
+    [InlineData("w", "a", "8081 8084 2389 2390")]
     [InlineData("node", "a", "8081 8084 8080 5681")]
     [InlineData("node", "w", "8081")]
     public void A_machine_tries_the_ports_that_it_needs_on_another(string from, string to, string ports)

@@ -1,7 +1,3 @@
-using System.Net;
-using System.Net.Http.Headers;
-using System.Net.Http.Json;
-using System.Text.Json;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Access;
 using Quorate.Hosting.Settings;
@@ -18,7 +14,7 @@ internal interface IQuorumEndpoints
     Task<IReadOnlyList<string>> SendAsync(
         NodeHeartbeat heartbeat, TimeSpan timeout, Action<HeartbeatAnswer> answered, CancellationToken cancellation);
 
-    /// <summary>Waits at every replica for the end of an incarnation. Each list is passed on as it arrives, from any thread.</summary>
+    /// <summary>Waits at every server for the end of an incarnation. Each list is passed on as it arrives, from any thread.</summary>
     Task AwaitEndAsync(EndedIncarnation owner, TimeSpan timeout, Action<EndedIncarnation[]> responded, CancellationToken cancellation);
 
     /// <summary>Has a witness among the replicas run its <see cref="ConnectionCheck"/>. A silent one reports nothing.</summary>
@@ -26,50 +22,53 @@ internal interface IQuorumEndpoints
 }
 
 /// <summary>The second path of heartbeats: HTTP straight to every quorum replica, so that a broker's restart costs no lease.</summary>
-internal sealed class QuorumEndpoints : IQuorumEndpoints, IDisposable
+internal sealed class QuorumEndpoints(QuorateOptions options) : IQuorumEndpoints, IDisposable
 {
-    private const int AnswerBytesMax = 64 * 1024;
+    private const string Route = "/heartbeats";
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-
-    private readonly HttpClient _client;
-    private readonly IReadOnlyList<Uri> _addresses;
-    private readonly string? _tokenFile;
-    private volatile AuthenticationHeaderValue? _token;
-
-    /// <param name="addresses">Base addresses; may be empty.</param>
-    /// <param name="tokenFile">Holds the token that the replicas ask for; null sends none.</param>
-    /// <exception cref="SettingsException">The file cannot be read.</exception>
-    public QuorumEndpoints(IReadOnlyList<Uri> addresses, string? tokenFile = null)
-    {
-        _tokenFile = tokenFile;
-        _token = ReadToken(tokenFile);
-        _addresses = [.. addresses.Select(address => new Uri(address.AbsoluteUri.TrimEnd('/') + "/heartbeats"))];
-        _client = new HttpClient(new SocketsHttpHandler { PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1), UseProxy = false })
-        {
-            // Each call has its own, shorter bound.
-            Timeout = Timeout.InfiniteTimeSpan,
-            MaxResponseContentBufferSize = AnswerBytesMax,
-        };
-    }
+    private readonly ReplicaClient _client = new(options);
+    private readonly WitnessVotes _votes = new();
 
     public async Task<IReadOnlyList<string>> SendAsync(
         NodeHeartbeat heartbeat, TimeSpan timeout, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(timeout);
-        string?[] problems = await Task.WhenAll(_addresses.Select(address => SendToAsync(address, heartbeat, answered, limit.Token)));
+        WitnessVotes.Round round = _votes.Begin(heartbeat, answered);
+        string?[] problems = await Task.WhenAll(
+            _client.Addresses.Select(address => address == _client.Witness ? AskWitnessAsync(heartbeat) : AskServerAsync(address)));
         cancellation.ThrowIfCancellationRequested();
         return [.. problems.OfType<string>()];
+
+        async Task<string?> AskServerAsync(Uri server)
+        {
+            (HeartbeatAnswer? answer, string? problem) = await AskAsync(server, heartbeat, limit.Token);
+            if (answer is not null && round.TakeOfServer(answer) is { } request)
+            {
+                await AskWitnessAsync(request);
+            }
+
+            return problem;
+        }
+
+        async Task<string?> AskWitnessAsync(NodeHeartbeat request)
+        {
+            (HeartbeatAnswer? answer, string? problem) =
+                _client.Witness is { } witness ? await AskAsync(witness, request, limit.Token) : default;
+            if (answer is not null)
+            {
+                round.TakeOfWitness(answer);
+            }
+
+            return problem;
+        }
     }
 
     public async Task<BlockedConnection[]> CheckConnectionsAsync(CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(ConnectionCheck.TimeMax + TimeSpan.FromSeconds(1));
-        BlockedConnection[][] found = await Task.WhenAll(
-            _addresses.Select(address => TryListAsync<BlockedConnection>(address, ConnectionCheck.Route, body: null, limit.Token)));
-        return [.. found.SelectMany(all => all)];
+        return _client.Witness is { } witness ? await ListAsync<BlockedConnection>(witness, ConnectionCheck.Route, null, limit.Token) : [];
     }
 
     public async Task AwaitEndAsync(
@@ -78,78 +77,21 @@ internal sealed class QuorumEndpoints : IQuorumEndpoints, IDisposable
         // Slightly longer than the replica waits, because a request that times out costs the next one a TLS handshake.
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(timeout * 1.25);
-        await Task.WhenAll(_addresses.Select(async address =>
-            responded(await TryListAsync<EndedIncarnation>(address, EndedIncarnation.Route, owner, limit.Token))));
+        await Task.WhenAll(_client.Servers.Select(async server =>
+            responded(await ListAsync<EndedIncarnation>(server, EndedIncarnation.Route, owner, limit.Token))));
     }
 
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
 
     /// <summary>Empty if the replica does not respond.</summary>
-    private async Task<T[]> TryListAsync<T>(Uri address, string route, object? body, CancellationToken cancellation)
+    private async Task<T[]> ListAsync<T>(Uri replica, string route, object? body, CancellationToken limit) =>
+        [.. ((await _client.SendAsync<T[]>(replica, route, body, limit)).Body ?? []).OfType<T>()];
+
+    private async Task<(HeartbeatAnswer? Answer, string? Problem)> AskAsync(Uri replica, NodeHeartbeat heartbeat, CancellationToken limit)
     {
-        try
-        {
-            using HttpRequestMessage request = new(body is null ? HttpMethod.Get : HttpMethod.Post, new Uri(address, $".{route}"));
-            request.Content = body is null ? null : JsonContent.Create(body, options: Json);
-            request.Headers.Authorization = _token;
-            using HttpResponseMessage response = await _client.SendAsync(request, cancellation);
-            return await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<T[]>(Json, cancellation) ?? [];
-        }
-        catch (Exception failure) when (failure is HttpRequestException or JsonException or OperationCanceledException)
-        {
-            return [];
-        }
+        (HeartbeatAnswer? answer, string? problem, _) = await _client.SendAsync<HeartbeatAnswer>(replica, Route, heartbeat, limit);
+        return answer is null || (answer.Node == heartbeat.Node && answer.Incarnation == heartbeat.Incarnation)
+            ? (answer, problem) : (null, $"{replica} responded for another node or incarnation");
     }
-
-    private async Task<string?> SendToAsync(Uri address, NodeHeartbeat heartbeat, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
-    {
-        try
-        {
-            using HttpRequestMessage request = new(HttpMethod.Post, address) { Content = JsonContent.Create(heartbeat, options: Json) };
-            request.Headers.Authorization = _token;
-            using HttpResponseMessage response = await _client.SendAsync(request, cancellation);
-            if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
-            {
-                return RefusedBy(address, response.StatusCode);
-            }
-
-            if (!response.IsSuccessStatusCode)
-            {
-                return $"{address} returned HTTP {(int)response.StatusCode}";
-            }
-
-            HeartbeatAnswer? answer = await response.Content.ReadFromJsonAsync<HeartbeatAnswer>(Json, cancellation);
-            if (answer is null || answer.Node != heartbeat.Node || answer.Incarnation != heartbeat.Incarnation)
-            {
-                return $"{address} responded for another node or incarnation";
-            }
-
-            answered(answer);
-            return null;
-        }
-        catch (Exception failure) when (failure is HttpRequestException or JsonException or OperationCanceledException)
-        {
-            return $"{address}: {(failure is OperationCanceledException ? "timed out" : ConnectionFailure.TextOf(failure))}";
-        }
-    }
-
-    /// <summary>The token may have been replaced: the next heartbeat takes what the file holds now. Read only then, so that no hung disk holds up a heartbeat.</summary>
-    private string RefusedBy(Uri address, HttpStatusCode status)
-    {
-        string said =
-            $"{address} returned HTTP {(int)status}: Quorate:TokenFile must name a file with a token of role node that this replica accepts";
-        try
-        {
-            _token = ReadToken(_tokenFile);
-            return said;
-        }
-        catch (SettingsException failure)
-        {
-            return $"{said}, and {failure.Message}";
-        }
-    }
-
-    private static AuthenticationHeaderValue? ReadToken(string? file) =>
-        file is null ? null : new AuthenticationHeaderValue("Bearer", SecretFile.Read(file));
 }

@@ -83,7 +83,7 @@ internal sealed record ClusterRecord
     /// <summary>The major version of the private PostgreSQL cluster. A standby cannot replicate from another.</summary>
     public int? PostgresVersion { get; init; }
 
-    /// <summary>The lease on the server that admitted the latest member. Only a machine that is still joining uses it.</summary>
+    /// <summary>The lease on the server that admitted the latest member. Only a joining machine and the witness use it.</summary>
     public int? LeaseMilliseconds { get; init; }
 
     /// <summary>The URL of an existing broker; null if the servers run one.</summary>

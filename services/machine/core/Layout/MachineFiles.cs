@@ -62,9 +62,10 @@ internal static class MachineFiles
     public static string[] Withdrawn(ClusterRecord cluster, string node) => MachineLayout.When(
         node == cluster.Witness, $"{SecretsDirectory}/token", $"{SecretsDirectory}/executor", $"{SecretsDirectory}/rmtab");
 
-    /// <summary>A joining server starts its engines before it fetches cluster.conf.</summary>
+    /// <summary>A joining server starts its engines before it fetches cluster.conf, and the witness has none.</summary>
     public static EngineSettings Settings(ClusterRecord cluster, MachineState machine, Func<string, string> read) => new(
-        machine.IsComplete || cluster.LeaseMilliseconds is not { } lease ? Lease(read) : TimeSpan.FromMilliseconds(lease),
+        (machine.IsComplete && !cluster.OnlyVotes(machine.Node)) || cluster.LeaseMilliseconds is not { } lease
+            ? Lease(read) : TimeSpan.FromMilliseconds(lease),
         cluster.IsPairWithoutWitness);
 
     public static TimeSpan Lease(Func<string, string> read) =>
@@ -114,11 +115,15 @@ internal static class MachineFiles
         Secret("server.pem", certificate, "quorate"),
         .. cluster.OnlyVotes(machine.Node) ? None : [Secret("database", DatabaseAccess.WriterConnection(cluster), "quorate")],
         new(TokensFile, Tokens(cluster, machine.Node, tokens), "quorate"),
-        Secret("quorum-token", cluster.Get(machine.Node).NodeToken(), "quorate"),
+        .. cluster.OnlyVotes(machine.Node) ? None : [Secret("quorum-token", cluster.Get(machine.Node).NodeToken(), "quorate")],
         Replica(cluster, machine.Node, "quorum", machine.Listener(Ports.Quorum, "*"), Ports.QuorumLocal,
         [
-            .. ReplicaAccess(cluster, machine.Node),
-            .. MachineLayout.When(cluster.RunsEtcd(machine.Node), $"Quorate__EtcdUrls=https://{machine.Node}:{Ports.Etcd}"),
+            .. cluster.OnlyVotes(machine.Node)
+                ? [$"Quorate__QuorumUrls={QuorumUrls(cluster, machine.Node)}", "Quorate__DatabaseFile=", "Quorate__ConfigurationFile="]
+                : ReplicaAccess(cluster, machine.Node),
+            .. MachineLayout.When(
+                cluster.RunsEtcd(machine.Node) && !cluster.OnlyVotes(machine.Node),
+                $"Quorate__EtcdUrls=https://{machine.Node}:{Ports.Etcd}"),
             .. MachineLayout.When(cluster.IsPairWithoutWitness, $"Quorate__PairFenceFile={PairStatus.FenceFile}"),
             .. MachineLayout.When(cluster.IsPair && cluster.IsServer(machine.Node), $"Quorate__FencePermitFile={PairStatus.PermitFile}"),
             .. MachineLayout.When(cluster.Witness == machine.Node, ["Quorate__IsWitness=true", "Quorate__BusFile=", .. SmallRuntime]),

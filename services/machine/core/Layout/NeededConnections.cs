@@ -24,7 +24,7 @@ internal static class NeededConnections
             Ports.Quorum, .. When(cluster.RunsReplica(node) || cluster.IsServer(other), Ports.Setup),
             .. When(usesServer, Ports.Scheduler), .. When(usesServer && cluster.RunsBroker(other), Ports.Amqp),
             .. When(cluster.RunsEtcd(node), Ports.Etcd, Ports.EtcdPeer),
-            .. When(cluster.RunsEtcd(node) && cluster.IsServer(other), Ports.Postgres, Ports.Patroni),
+            .. When(cluster.RunsDatabase(node) && cluster.IsServer(other), Ports.Postgres, Ports.Patroni),
             .. When(areServers && cluster.HasBrokerProxies, Ports.AmqpDirect),
             .. When(areServers && cluster.HasBrokerCluster, Ports.Epmd, Ports.Erlang),
             .. When(areServers && cluster.IsPair, Ports.Pair, Ports.EtcdRoute),

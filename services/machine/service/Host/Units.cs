@@ -21,6 +21,8 @@ internal sealed class Units(LocalMachine machine)
 
     public Task RestartIfRunningAsync(params string[] units) => RunAsync(["try-restart", .. units]);
 
+    public Task BeginRestartIfRunningAsync(params string[] units) => RunAsync(["try-restart", "--no-block", .. units]);
+
     public Task ReloadAsync(params string[] units) => RunAsync(["try-reload-or-restart", .. units]);
 
     public Task StopAsync(params string[] units) => RunAsync(["stop", .. units]);

@@ -47,7 +47,7 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
         }
 
         await (fill?.Invoke() ?? Task.CompletedTask);
-        await (role.IsWitness ? steps.RunAsync("fetch cluster.conf", FetchConfigurationAsync)
+        await (role.IsWitness ? FetchForWitnessAsync()
             : isJoining ? steps.RunAsync($"fetch cluster.conf, adding {role.Node} if it is missing", FetchConfigurationAsync)
             : steps.RunAsync("set up access to the broker", () => BrokerUsers.ImportAsync(machine.Cluster, machine)));
         if (role.IsServer || role.IsWitness)
@@ -84,6 +84,10 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
             await machine.Units.EnableAsync(role.IsPair ? MachineLayout.PairUnit : MachineLayout.ProxyUnit);
         }
     }
+
+    /// <summary>The witness needs cluster.conf only until an upgrade from 0.5.0 is complete.</summary>
+    private Task FetchForWitnessAsync() => steps.IsDryRun || machine.Cluster.OnlyVotes(role.Node)
+        ? Task.CompletedTask : steps.RunAsync("fetch cluster.conf", FetchConfigurationAsync);
 
     private Task StartAllAsync() => machine.Units.EnableAsync(machine.Layout.Units);
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Takeovers;
+using Quorate.Quorum.Core.Witnesses;
 
 namespace Quorate.Quorum.Core.Peers;
 
@@ -19,6 +20,15 @@ internal sealed record PeerReport(string Replica, ImmutableArray<NodeSilence> No
 
     /// <summary>The fences that the replica knows of, and has not seen in the database.</summary>
     public ImmutableArray<CompletedFence> Fences { get; init; } = [];
+
+    /// <summary>Null unless a witness responds to a <see cref="Briefing"/>.</summary>
+    public WitnessReport? Witness { get; init; }
+
+    /// <summary>The part that is taken from a witness. It can confirm a silence, but neither assert a fence nor delay one.</summary>
+    public PeerReport AsVote() => new(Replica, [.. Nodes.OfType<NodeSilence>()], Primary)
+    {
+        Ballot = Ballot is null ? null : Ballot with { CanFence = false, IsFencing = false },
+    };
 }
 
 /// <summary>The time since a replica received the last heartbeat of an incarnation.</summary>

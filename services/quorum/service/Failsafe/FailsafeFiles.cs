@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Quorate.Contracts;
 using Quorate.Hosting.Files;
+using Quorate.Hosting.Settings;
 using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core.Failsafe;
 
@@ -27,6 +28,13 @@ internal sealed class FailsafeFiles(string directory, string name) : IFailsafeFi
     private string IdPath => Path.Combine(directory, "failsafe.id");
 
     private string LeasesPath => Path.Combine(directory, "failsafe-leases.json");
+
+    public static void Add(WebApplicationBuilder builder, QuorateOptions options)
+    {
+        // Not options.Replica, whose default changes with every process.
+        string name = builder.Configuration[$"{QuorateOptions.Section}:{nameof(QuorateOptions.Replica)}"] ?? QuorumTables.Prefix;
+        builder.Services.AddSingleton<IFailsafeFiles>(_ => new FailsafeFiles(options.StateDirectory, name));
+    }
 
     /// <summary>True for the exceptions that the methods of this class throw.</summary>
     public static bool IsFailure(Exception failure) => failure is IOException or UnauthorizedAccessException or JsonException;

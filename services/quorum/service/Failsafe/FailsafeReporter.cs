@@ -5,12 +5,15 @@ using Quorate.Model.Configuration;
 using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Failsafe;
+using Quorate.Quorum.Core.Witnesses;
 using Quorate.Quorum.Service.Store;
+using Quorate.Quorum.Service.Witnesses;
 
 namespace Quorate.Quorum.Service.Failsafe;
 
-/// <summary>Stores this replica's failsafe reports and reads those of the others (rule S15). Called by the membership ticker.</summary>
-internal sealed class FailsafeReporter(FailsafeKeeper keeper, ReplicaTiming timing, ILogger<FailsafeReporter> logger) : IDegradation
+/// <summary>At each tick, stores the failsafe reports of this replica and the witness, and reads the others (rule S15).</summary>
+internal sealed class FailsafeReporter(FailsafeKeeper keeper, WitnessLink witness, ReplicaTiming timing, ILogger<FailsafeReporter> logger)
+    : IDegradation
 {
     private ImmutableSortedDictionary<NodeName, ReplicaSet> _overdue = ImmutableSortedDictionary<NodeName, ReplicaSet>.Empty;
 
@@ -29,14 +32,15 @@ internal sealed class FailsafeReporter(FailsafeKeeper keeper, ReplicaTiming timi
         [.. _overdue.Select(pair => $"the takeover from node {pair.Key} waits for failsafe reports from quorum replicas {pair.Value}")];
 
     /// <summary>Closes leases, stores the reports that are due, and returns the reading with the failsafe facts added.</summary>
-    public async Task<Reading> ObserveAsync(Reading reading, int era, IQuorumConnection connection)
+    public async Task<Reading> ObserveAsync(Reading reading, int era, ClusterConfiguration configuration, IQuorumConnection connection)
     {
         FailsafeLedger ledger = keeper.Take(reading);
+        WitnessStanding standing = witness.Observe(reading, ledger, configuration);
         List<FailsafeReport> reports = [];
         if (FailsafeLedger.NeedsReports(reading))
         {
             reports.AddRange(await connection.ReadReportsAsync());
-            foreach (FailsafeReport report in ledger.FindDueReports(reading, reports, era))
+            foreach (FailsafeReport report in ledger.FindDueReports(reading, reports, era).AddRange(standing.FindReports(reports)))
             {
                 await connection.AddReportAsync(report);
                 reports.Add(report);
@@ -45,7 +49,7 @@ internal sealed class FailsafeReporter(FailsafeKeeper keeper, ReplicaTiming timi
 
         Reading annotated = ledger.Annotate(reading, reports, era);
         Missing = annotated.MissingReports;
-        return annotated;
+        return standing.Annotate(annotated, timing.Longest.BusGrace);
     }
 
     /// <summary>Logs, once, each takeover that only missing reports delay.</summary>

@@ -14,9 +14,9 @@ internal static partial class Log
     public static partial void LeaderKeyKept(this ILogger logger, string address, string reason);
 
     [LoggerMessage(EventId = 1192, Level = LogLevel.Warning,
-        Message = "Cannot ask the quorum replica at {Address} what it hears: {Reason}. Takeovers after a database failover take longer. "
-            + "Quorate:TokenFile must name a file with a token of role node")]
-    public static partial void PeerRefuses(this ILogger logger, Uri address, string reason);
+        Message = "Cannot ask a quorum replica what it hears: {Reason}. Takeovers after a database failover take longer, and a witness "
+            + "cannot vote")]
+    public static partial void PeerRefuses(this ILogger logger, string reason);
 
     [LoggerMessage(EventId = 1193, Level = LogLevel.Warning,
         Message = "Cannot yet store that a node was fenced: {Reason}. Its services that have no successor wait for that")]

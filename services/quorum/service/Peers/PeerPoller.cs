@@ -1,6 +1,8 @@
 using Quorate.Hosting.Timing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Peers;
+using Quorate.Quorum.Core.Witnesses;
+using Quorate.Quorum.Service.Witnesses;
 
 namespace Quorate.Quorum.Service.Peers;
 
@@ -9,12 +11,16 @@ internal interface IPeers
 {
     int Count { get; }
 
-    /// <summary>Null without a usable response in time.</summary>
-    Task<PeerReport?> AskAsync(int peer, TimeSpan timeout, CancellationToken cancellation);
+    /// <summary>True if the last of them is a witness.</summary>
+    bool HasWitness { get; }
+
+    /// <summary>Null without a usable response in time. Only the witness gets a briefing.</summary>
+    Task<PeerReport?> AskAsync(int peer, Briefing? briefing, TimeSpan timeout, CancellationToken cancellation);
 }
 
-/// <summary>Asks the other replicas what they hear, while a node or the database primary is silent.</summary>
-internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderReleaser releaser, ReplicaTiming timing, TimeProvider time)
+/// <summary>Asks the other replicas what they hear, while a node or the database primary is silent, and briefs a witness.</summary>
+internal sealed class PeerPoller(
+    IPeers peers, SilenceWitness witness, LeaderReleaser releaser, WitnessLink link, ReplicaTiming timing, TimeProvider time)
     : BackgroundService
 {
     /// <summary>Keeps the connections open, so that a failover does not begin with TLS handshakes.</summary>
@@ -29,6 +35,7 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
     /// <summary>One request at a time for each peer, and in the last place one release.</summary>
     private readonly Task[] _work = [.. Enumerable.Repeat(Task.CompletedTask, peers.Count + 1)];
     private TimeSpan _askedAt;
+    private TimeSpan _briefedAt;
     private bool _isPrimarySilent;
 
     private TimeSpan Pause => witness.Ballot is not null ? VoteInterval : timing.Current.TickInterval / (_isPrimarySilent ? Hurry : 1);
@@ -52,14 +59,15 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
 
         // A peer continues its fence if the node is heard again, and no other replica may claim it meanwhile.
         bool isFencing = witness.Log.FindFenced(witness.Now).Any();
-        if (_isPrimarySilent || isFencing || !own.Nodes.IsEmpty || witness.Now - _askedAt >= IdleInterval)
+        bool asksAll = _isPrimarySilent || isFencing || !own.Nodes.IsEmpty || witness.Now - _askedAt >= IdleInterval;
+        bool isBriefingDue = link.IsUrgent || witness.Now - _briefedAt >= timing.Current.HeartbeatInterval;
+        _askedAt = asksAll ? witness.Now : _askedAt;
+        foreach (int peer in Enumerable.Range(0, peers.Count).Where(peer => _work[peer].IsCompleted))
         {
-            _askedAt = witness.Now;
-            foreach (int peer in Enumerable.Range(0, peers.Count).Where(peer => _work[peer].IsCompleted))
-            {
-                await _work[peer];
-                _work[peer] = AskAsync(peer, own.Replica, cancellation);
-            }
+            bool isWitness = peers.HasWitness && peer == peers.Count - 1;
+            await _work[peer];
+            _work[peer] = isWitness && (asksAll || isBriefingDue) ? BriefAsync(peer, own, asksAll, cancellation)
+                : asksAll ? AskAsync(peer, own.Replica, cancellation) : Task.CompletedTask;
         }
 
         if (_work[^1].IsCompleted)
@@ -72,7 +80,29 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
     private async Task AskAsync(int peer, string self, CancellationToken cancellation)
     {
         TimeSpan askedAt = witness.Now;
-        if (await peers.AskAsync(peer, timing.Current.BeatGap, cancellation) is not { } report)
+        Note(peer, await peers.AskAsync(peer, briefing: null, timing.Current.BeatGap, cancellation), self, askedAt);
+    }
+
+    /// <summary>A request to the witness alone does not count for the silence log, where its failure would look like isolation.</summary>
+    private async Task BriefAsync(int peer, PeerReport own, bool asksAll, CancellationToken cancellation)
+    {
+        TimeSpan askedAt = _briefedAt = witness.Now;
+        Briefing briefing = link.Brief(own, askedAt);
+        PeerReport? report = await peers.AskAsync(peer, briefing, timing.Current.BeatGap, cancellation);
+        if (report?.Witness is { } response)
+        {
+            link.Take(briefing, response, witness.Now);
+        }
+
+        if (asksAll)
+        {
+            Note(peer, report?.AsVote(), own.Replica, askedAt);
+        }
+    }
+
+    private void Note(int peer, PeerReport? report, string self, TimeSpan askedAt)
+    {
+        if (report is null)
         {
             witness.Miss(peer);
         }

@@ -2,6 +2,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core.Peers;
 using Quorate.Quorum.Service.Failsafe;
+using Quorate.Quorum.Service.Witnesses;
 
 namespace Quorate.Quorum.Service.Peers;
 
@@ -18,7 +19,7 @@ internal static class PeerServices
                 provider.GetRequiredService<FailsafeKeeper>().Begun, provider.GetRequiredService<TimeProvider>());
         });
         services.AddSingleton<ISilenceWitness>(static provider => provider.GetRequiredService<SilenceWitness>());
-        services.AddSingleton<IPeers, HttpPeers>();
+        services.AddSingleton<IPeers, HttpPeers>().AddSingleton<WitnessLink>();
         if (options.EtcdAddresses().Count > 0)
         {
             services.AddSingleton<IPatroniStore>(provider =>

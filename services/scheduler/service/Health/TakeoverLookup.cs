@@ -48,7 +48,7 @@ internal sealed class TakeoverLookup(QuorateOptions options, TimeProvider time) 
         {
             if (_asking.IsCompleted)
             {
-                _replicas.Addresses.ToList().ForEach(replica => _ = AskAsync(replica));
+                _replicas.Servers.ToList().ForEach(replica => _ = AskAsync(replica));
                 _asking = Task.Delay(WaitMax, time);
             }
 
@@ -58,8 +58,8 @@ internal sealed class TakeoverLookup(QuorateOptions options, TimeProvider time) 
 
     private async Task AskAsync(Uri replica)
     {
-        (EndedIncarnation[]? ends, _) =
-            await _replicas.GetAsync<EndedIncarnation[]>(replica, EndedIncarnation.Route, RequestTimeout, CancellationToken.None);
+        using CancellationTokenSource limit = new(RequestTimeout);
+        EndedIncarnation[]? ends = (await _replicas.SendAsync<EndedIncarnation[]>(replica, EndedIncarnation.Route, null, limit.Token)).Body;
         foreach (EndedIncarnation end in ends ?? [])
         {
             _ended[end.Node] = end.Incarnation;

@@ -38,6 +38,7 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public const string Restart = "restart";
     public const string RestartReplicas = "restart-replicas";
     public const string CheckDatabase = "check-database";
+    public const string CheckRestart = "check-restart";
     public const string CheckAddress = "check-address";
     public const string UpgradeDatabase = "upgrade-database";
     public const string ApplyLayout = "apply-layout";

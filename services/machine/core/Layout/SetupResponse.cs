@@ -32,7 +32,7 @@ internal sealed record SetupResponse
     /// <summary>After a check of the database, the newest major version of PostgreSQL that the server has.</summary>
     public int? PostgresVersion { get; init; }
 
-    /// <summary>After a fetch, the revision of the server's record.</summary>
+    /// <summary>After a fetch or a check of the restart, the revision of the server's record.</summary>
     public long Revision { get; init; }
 
     /// <summary>After a fetch, the term to which the server's data belongs.</summary>
@@ -41,7 +41,7 @@ internal sealed record SetupResponse
     /// <summary>False from release 0.5.0, which edits no entry and issues no certificate for another machine.</summary>
     public bool KnowsIdentities { get; init; }
 
-    /// <summary>After a fetch at <see cref="IdentityStep.None"/>, true once its processes have restarted with this release.</summary>
+    /// <summary>After a check of the restart, true once its processes have restarted with this release.</summary>
     public bool IsRestarted { get; init; }
 
     /// <summary>The text of cluster.conf after an edit, or an issued certificate with its key.</summary>

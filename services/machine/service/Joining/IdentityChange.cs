@@ -46,9 +46,8 @@ internal static class IdentityChange
     /// <summary>A server that missed a step would show the witness a secret that it no longer accepts.</summary>
     private static async Task<bool> AreAllReadyAsync(ClusterRecord cluster, LocalMachine machine)
     {
-        SetupResponse[] responses = await Task.WhenAll(
-            cluster.WithWitness(cluster.JoinedServers()).Select(replica => machine.Peers.SendAsync(replica, SetupRequest.Fetch)));
-        return responses.All(
-            response => response.Revision == cluster.Revision && (response.IsRestarted || cluster.Identities != IdentityStep.None));
+        SetupResponse?[] responses = await Task.WhenAll(cluster.WithWitness(cluster.JoinedServers())
+            .Select(replica => machine.Peers.SendAsync(replica, SetupRequest.CheckRestart).OrNullAsync()));
+        return responses.All(response => response is { IsRestarted: true } && response.Revision == cluster.Revision);
     }
 }

@@ -55,7 +55,6 @@ internal static class SetupServer
             return new()
             {
                 Revision = cluster.Revision, Cluster = isMember ? cluster.CopyFor(request.Node) : null, KnowsIdentities = true,
-                IsRestarted = isMember && cluster.Identities == IdentityStep.None && await Daemons.AreRestartedAsync(machine),
                 Term = machine.Standing.Term, KnowsProxies = !EngineAccounts.IsShared(EngineUnit.Broker, machine.Host.Read),
                 Facts = await OwnFacts.ReadAsync(request, isMember, machine),
             };
@@ -83,6 +82,8 @@ internal static class SetupServer
                 return new();
             case SetupRequest.CheckDatabase:
                 return new() { PostgresVersion = await DatabaseUpgrade.CheckServerAsync(machine) };
+            case SetupRequest.CheckRestart:
+                return new() { Revision = cluster.Revision, IsRestarted = await Daemons.AreRestartedAsync(machine) };
             case SetupRequest.EditEntry:
                 return new() { Text = await new NodeEntry(request.Node, machine).EditAsync(request.Edit) };
             case SetupRequest.Issue:

@@ -34,7 +34,9 @@ internal static class SetupServer
             {
                 SetupRequest.Fetch => true,
                 SetupRequest.Leave or SetupRequest.ConfirmRotation or SetupRequest.ConfirmIdentity => cluster.IsServer(self),
-                SetupRequest.EditEntry => cluster.IsServer(self) && request.Node != cluster.Witness,
+                SetupRequest.EditEntry when request.Node == cluster.Witness =>
+                    request.Edit == EntryEdit.None && !cluster.OnlyVotes(request.Node),
+                SetupRequest.EditEntry => cluster.IsServer(self),
                 SetupRequest.Issue => request.Node == cluster.Witness,
                 SetupRequest.CheckAddress => cluster.RunsReplica(request.Node),
                 _ => cluster.IsServer(request.Node),

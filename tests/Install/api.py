@@ -34,7 +34,7 @@ class Api:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname = False
         context.load_verify_locations(files / "trust/ca.pem")
-        context.load_cert_chain(files / "etcd/server.pem")
+        context.load_cert_chain(files / "setup/server.pem")
         self._token, self._context = (files / "token.operator").read_text().strip(), context
 
     def request(self, machine: Machine, port: int, path: str, body: object = None, seconds: float = REQUEST_SECONDS_MAX) -> tuple[int, Any]:

@@ -12,7 +12,7 @@ from shell import check, parallel
 from story import Stage
 
 CURL = "curl -sS --cacert /etc/quorate/trust/ca.pem"
-PATRONI = f"{CURL} -f https://localhost:8018"
+PATRONI = f"{CURL} -f https://$(jq -r .node /etc/quorate/setup/machine.json):8018"
 RECORDS = f"{SHARED_MOUNT}/witness"
 IS_STARTED = '.services[0].state == "started"'
 
@@ -99,6 +99,10 @@ def broker_cluster(alpha: Console, beta: Console, gamma: Console) -> None:
     _form_with_mistakes(alpha, beta, gamma)
     _add_service(alpha, beta)
     _check_units(alpha)
+    for console in consoles.values():
+        console.check("only the setup port listens on all addresses", r"""
+            test -z "$(ss -Hltn | awk '{print $4}' | grep -Ex '(\*|0.0.0.0|\[::\]):(2389|2390|4379|5442|5681|8018|8080|8081|25682)')"
+            """)
     _renew_certificates(alpha, beta, gamma)
 
     parallel([alpha, beta, gamma], lambda console: console.machine.lose_power())

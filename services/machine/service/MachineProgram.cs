@@ -58,6 +58,7 @@ internal static class MachineProgram
     private static async Task CheckAsync(LocalMachine machine)
     {
         await HostsFile.RestoreAsync(machine);
+        await ListenAddress.CheckAtBootAsync(machine);
         await new BootCheck(machine).RunAsync(ReportReady);
     }
 

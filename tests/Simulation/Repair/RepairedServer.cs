@@ -14,8 +14,6 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
 {
     private const string Programs = "/usr/lib/postgresql/15/bin";
 
-    private static readonly (string Certificate, string Key) Identity = Certificates.CreateAuthority(SimulatedCluster.Epoch);
-
     private readonly World _world = cluster.World;
     private readonly Dictionary<string, string> _files = [];
 
@@ -66,7 +64,7 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
     {
         _files[MachinePaths.RecordFile] = MachineJson.Write(cluster.Record);
         _files[MachinePaths.StateFile] = MachineJson.Write(new MachineState(Name, Name) { IsComplete = true });
-        Array.ForEach(new MachineLayout(cluster.Record, Name).CertificateFiles, file => _files[file] = Identity.Certificate + Identity.Key);
+        Array.ForEach(new MachineLayout(cluster.Record, Name).CertificateFiles, file => _files[file] = SimulatedCertificate.Text);
         Process?.Die();
         Life process = Process = _world.NewProcess($"repair {Name}", Database.Host, Database.Machine);
         Time = new SimulatedTime(_world, process, () => SimulatedCluster.Epoch.AddMilliseconds(_world.Now));

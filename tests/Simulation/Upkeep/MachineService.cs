@@ -7,6 +7,7 @@ using Quorate.Machine.Service.Repair;
 using Quorate.Machine.Service.Returning;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
+using Quorate.Tests.Simulation.Repair;
 using Quorate.Tests.Simulation.Sites;
 
 namespace Quorate.Tests.Simulation.Upkeep;
@@ -14,8 +15,6 @@ namespace Quorate.Tests.Simulation.Upkeep;
 /// <summary>The files and units of a whole machine, on which the shipped quorate-check and quorate-repair run.</summary>
 internal sealed class MachineService
 {
-    private static readonly (string Certificate, string Key) Identity = Certificates.CreateAuthority(SimulatedCluster.Epoch);
-
     private readonly Site _site;
     private readonly SiteMachine _machine;
 
@@ -63,7 +62,7 @@ internal sealed class MachineService
     public void Install(ClusterRecord record)
     {
         string name = _machine.Name.Value;
-        Files = new MachineLayout(record, name).CertificateFiles.ToDictionary(file => file, _ => Identity.Certificate + Identity.Key);
+        Files = new MachineLayout(record, name).CertificateFiles.ToDictionary(file => file, _ => SimulatedCertificate.Text);
         Files[MachinePaths.StateFile] = MachineJson.Write(new MachineState(name, name) { IsComplete = true });
         Record = record;
     }

@@ -84,6 +84,34 @@ public sealed class When_a_machine_is_laid_out
         Assert.Contains($"= {address}:5681", text);
     }
 
+    [Fact]
+    public void With_a_found_address_only_the_setup_port_listens_on_all()
+    {
+        GeneratedFile[] files =
+            [.. MachineFiles.Of(Cluster("a b c"), new("a", "secret") { Address = "192.0.2.1", IsAddressFound = true }, _ => "")];
+
+        Assert.Equal([MachineFiles.SocketDropIn], Files("192.0.2.1").Keys.Except(files.Select(file => file.Path)));
+        Assert.DoesNotMatch(@"0\.0\.0\.0|\*:", string.Concat(files.Select(file => file.Text)));
+    }
+
+    [Fact]
+    public void Patroni_distrusts_etcd_from_the_join_of_a_witness_on()
+    {
+        ClusterRecord pair = Cluster("a b").Admit("b", "second", "a") with { IsPair = true };
+        ClusterRecord witnessed = pair.Admit("w", "third", "a", isWitness: true);
+
+        ClusterRecord[] records = [pair, witnessed, witnessed.Without("w")];
+        Assert.Equal([false, true, true], records.Select(cluster => EngineFiles.BesideDatabase(cluster, new("a", "secret"))
+            .Single(file => file.Path == EngineFiles.MembersFile).Text.Contains("postgres://b:5442/postgres", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("w")]
+    [InlineData("a,w")]
+    [InlineData("a;Host=w")]
+    public void No_password_goes_to_a_leader_that_is_not_a_server(string leader) =>
+        Assert.Throws<SetupException>(() => DatabaseAccess.SuperuserConnection(Cluster("a b") with { Witness = "w" }, leader));
+
     [Theory]
     [InlineData(true, null, "the cluster uses IPv6")]
     [InlineData(true, "192.0.2.1", "the cluster uses IPv6")]

@@ -43,6 +43,6 @@ internal static class InitCommand
         steps.Result["token"] = token;
         Console.WriteLine($"\nWithin {NodeCommand.TokenSecondsDefault / 60} minutes, run on each other machine:\n");
         string join = adopts ? "quorate join --adopt" : "quorate join";
-        Console.WriteLine($"  {join} {token}{(machine.State.Address is null ? "" : " --address IP")}");
+        Console.WriteLine($"  {join} {token}{(machine.State is { Address: null } or { IsAddressFound: true } ? "" : " --address IP")}");
     }
 }

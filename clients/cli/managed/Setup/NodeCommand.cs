@@ -90,7 +90,7 @@ internal static class NodeCommand
             Description = "Also restart Quorate's daemons here, and engines that were updated. This moves the node's services.",
         };
         Option<IPAddress?> address = SetupCommand.AddressOption();
-        Option<bool> all = new("--all-addresses") { Description = "Undo --address, and listen on all addresses. Not in an IPv6 cluster." };
+        Option<bool> all = new("--all-addresses") { Description = "Listen on all addresses, and not only on one. Not in an IPv6 cluster." };
         Option<bool> force = new("--force") { Description = "Restart even if a service would stop, or the cluster needs the machine now." };
         Command command = new("refresh", "Update this machine's generated files and the broker's permissions.")
         {

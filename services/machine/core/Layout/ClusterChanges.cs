@@ -69,6 +69,7 @@ internal static class ClusterChanges
         Revision = cluster.Revision + 1,
         Members = [.. cluster.Members.Where(member => member.Name != node)],
         Witness = cluster.Witness == node ? null : cluster.Witness,
+        HadWitness = cluster.HadWitness || cluster.Witness == node,
         PlannedWitness = cluster.PlannedWitness == node ? null : cluster.PlannedWitness,
         Vacancies = cluster.IsServer(node) ? [.. cluster.Vacancies.Union([node])] : cluster.Vacancies,
     };

@@ -60,6 +60,10 @@ internal sealed record ClusterRecord
     /// <summary>The member that gives a pair a third etcd voter and quorum replica. It is neither a server nor a node.</summary>
     public string? Witness { get; init; }
 
+    /// <summary>A witness was removed, and what it wrote may still be in etcd.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HadWitness { get; init; }
+
     /// <summary>The witness of the backup that was restored. The nodes know it from their start, so its join moves no service.</summary>
     public string? PlannedWitness { get; init; }
 

@@ -27,8 +27,13 @@ internal static class DatabaseAccess
     public static string Password(ClusterRecord cluster, string user) =>
         cluster.InternalPassword(user == Writer && cluster.Term > 0 ? $"{user} {cluster.Term}" : user);
 
+    /// <summary>A name can come from etcd, where a witness can make itself the leader to be sent the password.</summary>
+    private static string RequireServers(ClusterRecord cluster, string hosts) =>
+        hosts.Split(',').All(cluster.Servers.Contains) ? hosts : throw new SetupException("etcd names a database server that is unknown");
+
     private static string Connection(ClusterRecord cluster, string hosts, string database, string user) =>
-        $"Host={hosts};Port={Ports.Postgres};Database={database};Username={user};Password={Password(cluster, user)};"
+        $"Host={RequireServers(cluster, hosts)};Port={Ports.Postgres};Database={database};Username={user};"
+        + $"Password={Password(cluster, user)};"
         + $"SSL Mode=VerifyFull;Root Certificate={MachinePaths.AuthorityFile};GSS Encryption Mode=Disable"
         // A running process takes over a rotated password, but with this difference not that of another term.
         + (user == Writer && cluster.Term > 0 ? $";Application Name=quorate-{cluster.Term}" : "");

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Quorate.Machine.Core.Layout;
 
 /// <summary>Generates the configuration of a server's private etcd, Patroni and RabbitMQ instances.</summary>
@@ -13,6 +15,13 @@ internal static class EngineFiles
     public const string LocalBrokerProgram = "/usr/local/lib/rabbitmq/sbin/rabbitmq-server";
     public const string PatroniWrapper = "/opt/quorate/quorate-patroni";
     public const string BrokerAdvancedFile = $"{RabbitDirectory}/advanced.config";
+    public const string DistributionFile = $"{RabbitDirectory}/distribution.config";
+
+    /// <summary>Changes with the one setting in <see cref="PatroniFile"/> that needs a restart.</summary>
+    public const string DatabaseAddressFile = "/etc/quorate/postgresql/address";
+
+    /// <summary>If it lists the servers, quorate-patroni takes from etcd nothing that could run a program or redirect a login.</summary>
+    public const string MembersFile = "/etc/quorate/postgresql/members.json";
 
     private const string Authority = MachinePaths.AuthorityFile;
     private const string EtcdCertificate = "/etc/quorate/etcd/server.pem";
@@ -45,12 +54,26 @@ internal static class EngineFiles
                 + (cluster.Get(machine.Node).Sponsor is null && !machine.IsComplete ? Bootstrap(settings) : ""),
             EngineAccounts.UserOf(EngineUnit.Database, read));
 
+    public static GeneratedFile[] BesideDatabase(ClusterRecord cluster, MachineState machine) =>
+    [
+        new(DatabaseAddressFile, $"{machine.Listener(Ports.Postgres)}\n"),
+        new(MembersFile, new JsonObject(
+            from server in cluster.Witness is not null || cluster.HadWitness ? cluster.Servers : []
+            select KeyValuePair.Create<string, JsonNode?>(server, new JsonObject
+            {
+                ["conn_url"] = $"postgres://{server}:{Ports.Postgres}/postgres",
+                ["api_url"] = $"https://{server}:{Ports.Patroni}/patroni",
+            })).ToJsonString() + "\n"),
+    ];
+
     public static GeneratedFile[] Broker(ClusterRecord cluster, MachineState machine, string user, EngineSettings settings)
     {
         int port = cluster.HasIndependentBrokers ? Ports.AmqpDirect : Ports.Amqp;
         string listener = (cluster.IsPair ? "127.0.0.1" : machine.Address) is { } address ? $"{address}:{port}" : $"{port}";
         string cookie = machine.BrokerFormation == 0 ? "erlang cookie" : $"erlang cookie {machine.BrokerFormation}";
         const string Tls = $$"""{cacertfile, "{{Authority}}"}, {certfile, "{{RabbitCertificate}}"}, {verify, verify_peer}""";
+        string refused =
+            string.Join(", ", CertificateHolders.All.Except([CertificateHolders.Broker]).Select(name => $"{{dns_id, \"{name}\"}}"));
         return
         [
             .. MachineLayout.When(cluster.IsIpv6, new GeneratedFile($"{RabbitDirectory}/inetrc", "{inet6, true}.\n")),
@@ -58,8 +81,18 @@ internal static class EngineFiles
             new(LogFilterFile, LogFilter, user),
             new($"{RabbitDirectory}/environment",
                 RabbitEnvironment(machine.Node, cluster.IsIpv6) + Line("ERL_EPMD_ADDRESS=", machine.Address)),
-            new($"{RabbitDirectory}/distribution.config", $$"""
-                [{server, [{{Tls}}, {fail_if_no_peer_cert, true}]},
+            new(DistributionFile, $$"""
+                [{server, [{{Tls}}, {fail_if_no_peer_cert, true},
+                  {verify_fun, {fun
+                    (_, {bad_cert, _} = Reason, _) -> {fail, Reason};
+                    (_, {extension, _}, Refused) -> {unknown, Refused};
+                    (_, valid, Refused) -> {valid, Refused};
+                    (Certificate, valid_peer, Refused) ->
+                      case public_key:pkix_verify_hostname(Certificate, Refused) of
+                        true -> {fail, not_a_broker};
+                        false -> {valid, Refused}
+                      end
+                  end, [{{refused}}]} }]},
                  {client, [{{Tls}}]}].
 
                 """),
@@ -109,7 +142,7 @@ internal static class EngineFiles
 
     private static string RabbitEnvironment(string node, bool isIpv6)
     {
-        string distribution = $"-proto_dist {(isIpv6 ? "inet6" : "inet")}_tls -ssl_dist_optfile {RabbitDirectory}/distribution.config";
+        string distribution = $"-proto_dist {(isIpv6 ? "inet6" : "inet")}_tls -ssl_dist_optfile {DistributionFile}";
         // By default, Erlang has a scheduler for each core and tables for a million processes.
         // Without +stbt u, RabbitMQ binds its only scheduler thread to the first core, however busy that is.
         const string SmallRuntime = "+S 1:1 +stbt u +SDcpu 1:1 +P 65536 +Q 8192 +MMmcs 0";
@@ -145,14 +178,14 @@ internal static class EngineFiles
         ETCD_LISTEN_PEER_URLS=https://{machine.Listener(Ports.EtcdPeer)}
         ETCD_INITIAL_ADVERTISE_PEER_URLS={PeerUrl(machine.Node)}
         ETCD_CLIENT_CERT_AUTH=true
-        ETCD_TRUSTED_CA_FILE={Authority}
+        ETCD_TRUSTED_CA_FILE={CertificateHolders.EtcdClients.File}
         ETCD_CERT_FILE={EtcdCertificate}
         ETCD_KEY_FILE={EtcdCertificate}
         ETCD_PEER_CLIENT_CERT_AUTH=true
-        ETCD_PEER_TRUSTED_CA_FILE={Authority}
+        ETCD_PEER_TRUSTED_CA_FILE={CertificateHolders.EtcdPeers.File}
         ETCD_PEER_CERT_FILE={EtcdCertificate}
         ETCD_PEER_KEY_FILE={EtcdCertificate}
-        # Only servers have certificates of this authority, and a server may connect from any of its addresses.
+        # A member may connect from any of its addresses.
         ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION=true
         # Patroni rewrites its keys every second, and nothing reads their history.
         ETCD_AUTO_COMPACTION_RETENTION=2m
@@ -170,7 +203,7 @@ internal static class EngineFiles
     private static string Patroni(ClusterRecord cluster, MachineState machine, bool isGranted)
     {
         string node = machine.Node;
-        const string Verified = $"sslmode: verify-ca, sslrootcert: {Authority}";
+        const string Verified = $"sslmode: verify-full, sslrootcert: {Authority}";
         return $$"""
             {{MachineFiles.Notice}}
             scope: quorate
@@ -180,7 +213,7 @@ internal static class EngineFiles
             restapi:
               listen: "{{machine.Listener(Ports.Patroni)}}"
               connect_address: "{{node}}:{{Ports.Patroni}}"
-              cafile: {{Authority}}
+              cafile: {{CertificateHolders.PatroniClients.File}}
               certfile: {{PostgresCertificate}}
               verify_client: optional
             ctl: {cacert: {{Authority}}, certfile: {{PostgresCertificate}}}
@@ -193,7 +226,7 @@ internal static class EngineFiles
               cert: {{PostgresCertificate}}
               key: {{PostgresCertificate}}
             postgresql:
-              listen: "{{machine.Listener(Ports.Postgres)}}"
+              listen: "{{(machine.Address is null ? "" : "127.0.0.1,")}}{{machine.Listener(Ports.Postgres)}}"
               connect_address: "{{node}}:{{Ports.Postgres}}"
               use_unix_socket: true
               use_unix_socket_repl: true

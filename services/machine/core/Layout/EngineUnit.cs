@@ -19,12 +19,15 @@ internal sealed record EngineUnit(string Kind, string Title, string Name, string
 
     public static EngineUnit Database { get; } = new(
         "database", "PostgreSQL", "quorate-postgresql", "/var/lib/quorate-postgresql/data",
-        ["/usr/bin/patroni", "/usr/local/bin/patroni", EngineFiles.PatroniWrapper], []);
+        ["/usr/bin/patroni", "/usr/local/bin/patroni", EngineFiles.PatroniWrapper], [EngineFiles.DatabaseAddressFile]);
 
     public static EngineUnit Broker { get; } = new(
         "broker", "RabbitMQ", "quorate-rabbitmq", "/var/lib/quorate-rabbitmq/data",
         [EngineFiles.BrokerProgram, EngineFiles.LocalBrokerProgram, "/usr/sbin/rabbitmq-server"],
-        ["/etc/quorate/rabbitmq/environment", "/etc/quorate/rabbitmq/rabbitmq.conf", EngineFiles.BrokerAdvancedFile]);
+        [
+            "/etc/quorate/rabbitmq/environment", "/etc/quorate/rabbitmq/rabbitmq.conf", EngineFiles.BrokerAdvancedFile,
+            EngineFiles.DistributionFile,
+        ]);
 
     public string SuspendedFile => $"{MachinePaths.RepairDirectory}/{Kind}.suspended";
 

@@ -52,6 +52,7 @@ internal static class MachineFiles
             .. MachineRole.Of(cluster, node).Engines().SelectMany(engine => EngineAccounts.Files(engine, read)),
             .. cluster.RunsEtcd(node) ? [EngineFiles.EtcdMember(cluster, machine, settings)] : None,
             .. cluster.RunsDatabase(node) ? [EngineFiles.Database(cluster, machine, read, settings)] : None,
+            .. cluster.RunsDatabase(node) ? EngineFiles.BesideDatabase(cluster, machine) : None,
             .. cluster.RunsBroker(node)
                 ? EngineFiles.Broker(cluster, machine, EngineAccounts.UserOf(EngineUnit.Broker, read), settings) : [],
             .. cluster.RunsBroker(node) ? EngineFiles.BrokerAdvanced(read(EngineFiles.BrokerAdvancedFile), settings) : [],
@@ -110,20 +111,18 @@ internal static class MachineFiles
 
     private static GeneratedFile[] OfReplica(ClusterRecord cluster, MachineState machine, string certificate, string tokens) =>
     [
-        .. MachineLayout.When(machine.Address is not null, new GeneratedFile(
+        .. MachineLayout.When(machine is { Address: not null, IsAddressFound: false }, new GeneratedFile(
             SocketDropIn, $"{Notice}\n[Socket]\nListenStream=\nListenStream={machine.Listener(Ports.Setup)}\nFreeBind=yes\n")),
         Secret("server.pem", certificate, "quorate"),
         .. cluster.OnlyVotes(machine.Node) ? None : [Secret("database", DatabaseAccess.WriterConnection(cluster), "quorate")],
         new(TokensFile, Tokens(cluster, machine.Node, tokens), "quorate"),
         .. cluster.OnlyVotes(machine.Node) ? None : [Secret("quorum-token", cluster.Get(machine.Node).NodeToken(), "quorate")],
-        Replica(cluster, machine.Node, "quorum", machine.Listener(Ports.Quorum, "*"), Ports.QuorumLocal,
+        Replica(cluster, machine.Node, "quorum", machine.HttpsUrls(Ports.Quorum), Ports.QuorumLocal,
         [
             .. cluster.OnlyVotes(machine.Node)
                 ? [$"Quorate__QuorumUrls={QuorumUrls(cluster, machine.Node)}", "Quorate__DatabaseFile=", "Quorate__ConfigurationFile="]
                 : ReplicaAccess(cluster, machine.Node),
-            .. MachineLayout.When(
-                cluster.RunsEtcd(machine.Node) && !cluster.OnlyVotes(machine.Node),
-                $"Quorate__EtcdUrls=https://{machine.Node}:{Ports.Etcd}"),
+            .. MachineLayout.When(cluster.RunsDatabase(machine.Node), $"Quorate__EtcdUrls=https://{machine.Node}:{Ports.Etcd}"),
             .. MachineLayout.When(cluster.IsPairWithoutWitness, $"Quorate__PairFenceFile={PairStatus.FenceFile}"),
             .. MachineLayout.When(cluster.IsPair && cluster.IsServer(machine.Node), $"Quorate__FencePermitFile={PairStatus.PermitFile}"),
             .. MachineLayout.When(cluster.Witness == machine.Node, ["Quorate__IsWitness=true", "Quorate__BusFile=", .. SmallRuntime]),
@@ -137,7 +136,7 @@ internal static class MachineFiles
         Secret("scheduler", BrokerAccounts.Url(cluster, BusParty.Scheduler, machine.Node), "quorate"),
         Secret("operator", BrokerAccounts.Url(cluster, BusParty.Operator, machine.Node), "root"),
         Secret("observer", BrokerAccounts.Url(cluster, BusParty.Observer, machine.Node), "root"),
-        Replica(cluster, machine.Node, "scheduler", machine.Listener(Ports.Scheduler, "*"), Ports.SchedulerLocal,
+        Replica(cluster, machine.Node, "scheduler", machine.HttpsUrls(Ports.Scheduler), Ports.SchedulerLocal,
             [$"Quorate__ServerReportFile={MachinePaths.ReportFile}", .. ReplicaAccess(cluster, machine.Node)]),
     ];
 
@@ -160,7 +159,7 @@ internal static class MachineFiles
         ClusterRecord cluster, string node, string unit, string listener, int localPort, params string[] more) =>
         DropIn(cluster, node, unit,
         [
-            $"Quorate__Replica={unit}-{node}", $"Quorate__Urls=https://{listener};http://127.0.0.1:{localPort}",
+            $"Quorate__Replica={unit}-{node}", $"Quorate__Urls={listener};http://127.0.0.1:{localPort}",
             $"Quorate__CertificateFile={SecretsDirectory}/server.pem", .. more,
         ]);
 

@@ -46,9 +46,12 @@ internal sealed record MachineLayout(ClusterRecord Cluster, string Node)
 
     public static T[] When<T>(bool isNeeded, params T[] items) => isNeeded ? items : [];
 
-    /// <summary>A client reaches the active broker by the name of any server, so the broker's certificate has them all.</summary>
+    /// <summary>A certificate names its holder. The broker's also has all servers, by whose names clients reach the active one.</summary>
     public string[] AliasesOf(string certificateFile) =>
-        Cluster.HasBrokerProxies && certificateFile == EngineUnit.Broker.CertificateFile ? [.. Cluster.Servers.Except([Node])] : [];
+    [
+        .. CertificateHolders.NameIn(certificateFile, Cluster.Witness == Node) is { } holder ? [holder] : Array.Empty<string>(),
+        .. Cluster.HasBrokerProxies && certificateFile == EngineUnit.Broker.CertificateFile ? Cluster.Servers.Except([Node]) : [],
+    ];
 
     /// <summary>The other machines that run an engine.</summary>
     public string[] PeersOf(EngineUnit engine) =>

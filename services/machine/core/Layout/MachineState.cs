@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Machine.Core.Layout;
 
 /// <summary>This machine's identity and progress. It is saved before the first change, so that a repeated command resumes.</summary>
@@ -33,7 +35,18 @@ internal sealed record MachineState(string Node, string Secret)
     /// <summary>The only address, besides loopback, on which this machine listens; null for all.</summary>
     public string? Address { get; init; }
 
+    /// <summary>The <see cref="Address"/> comes from <see cref="AddressEvidence"/>, and not from an operator.</summary>
+    public bool IsAddressFound { get; init; }
+
+    /// <summary>An operator has chosen all addresses.</summary>
+    public bool KeepsAllAddresses { get; init; }
+
+    [JsonIgnore]
+    public bool FollowsPeers => !KeepsAllAddresses && (Address is null || IsAddressFound);
+
     /// <summary>ADDRESS:PORT, as in a URL.</summary>
-    public string Listener(int port, string all = "0.0.0.0") =>
-        $"{(Address?.Contains(':') == true ? $"[{Address}]" : Address ?? all)}:{port}";
+    public string Listener(int port) => $"{(Address?.Contains(':') == true ? $"[{Address}]" : Address ?? "0.0.0.0")}:{port}";
+
+    /// <summary>For <c>Quorate__Urls</c>.</summary>
+    public string HttpsUrls(int port) => Address is null ? $"https://*:{port}" : $"https://{Listener(port)};https://127.0.0.1:{port}";
 }

@@ -20,6 +20,7 @@ internal static class RestoredRecord
             Unconfirmed = null,
             WitnessKnewSecrets = saved.WitnessKnewSecrets || saved is { Witness: not null, Identities: not IdentityStep.Enforced },
             Witness = null,
+            HadWitness = false,
             PlannedWitness = saved.Witness,
             ForcedStart = null,
             LeaseMilliseconds = null,

@@ -82,6 +82,11 @@ internal static class Certificates
     public static RemoteCertificateValidationCallback AcceptOnly(long founding) =>
         (_, certificate, _, errors) => errors == SslPolicyErrors.None && certificate is not null && IsOfFounding(certificate, founding);
 
+    /// <summary>Accepts only that server's own certificate, and not those of its engines.</summary>
+    public static RemoteCertificateValidationCallback AcceptOnly(long founding, string server) => (sender, certificate, chain, errors) =>
+        AcceptOnly(founding)(sender, certificate, chain, errors) && certificate is X509Certificate2 shown
+        && shown.MatchesHostname(server) && !CertificateHolders.All.Any(holder => shown.MatchesHostname(holder));
+
     /// <summary>True if the issuer calls itself the authority of a cluster, and is not a trusted one.</summary>
     public static bool IsForeign(X509Certificate? certificate, X509ChainPolicy? policy) =>
         certificate?.Issuer.StartsWith(AuthorityName, StringComparison.Ordinal) == true

@@ -26,14 +26,21 @@ internal static partial class HostsFile
     /// <summary>At boot and after each change of the file. It does not wait for DNS.</summary>
     public static Task RestoreAsync(LocalMachine machine) => ChangeAsync(text => Restore(text, machine), machine);
 
-    public static Task ClearAsync(LocalMachine machine) => ChangeAsync(HostsText.Clear, machine);
+    public static Task ClearAsync(LocalMachine machine) => ChangeAsync(text => HostsText.Clear(HostsText.Release(text)), machine);
+
+    public static Task RedirectAsync(string address, LocalMachine machine) =>
+        ChangeAsync(text => HostsText.Redirect(Restore(text, machine), machine.Node, address), machine);
+
+    public static Task ReleaseAsync(LocalMachine machine) => ChangeAsync(text => Restore(HostsText.Release(text), machine), machine);
+
+    public static string[] Redirections(LocalMachine machine) => HostsText.Redirections(machine.Host.Read(Path));
 
     private static string Restore(string text, LocalMachine machine)
     {
         Lazy<HashSet<string>> words = new(() => ReadSettings(machine));
-        string restored = HostsText.Restore(text, machine.Host.Read(Copy), name => words.Value.Contains(name));
-        return machine.State is { Address: { } address } state && !IPAddress.TryParse(state.Node, out _)
-            ? HostsText.Bind(restored, state.Node, address) : restored;
+        string restored = HostsText.Restore(text, HostsText.Release(machine.Host.Read(Copy)), name => words.Value.Contains(name));
+        return machine.State is not { Address: { } address } state || IPAddress.TryParse(state.Node, out _) ? restored
+            : state.IsAddressFound ? HostsText.Redirect(restored, state.Node, address) : HostsText.Bind(restored, state.Node, address);
     }
 
     /// <summary>Any word can be a host: that of a machine, an existing engine, a fence device, a file server or an alert target.</summary>

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Npgsql;
 using Quorate.Hosting.Files;
@@ -28,11 +30,15 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
         {
             CertificateChainPolicy = Certificates.TrustOnly(Cluster.Authority),
             RemoteCertificateValidationCallback = Certificates.AcceptOnly(Cluster.Founding),
-            LocalCertificateSelectionCallback = (_, _, _, _, _) => Certificates.Own(),
+            LocalCertificateSelectionCallback = (_, _, _, _, _) => X509Certificate2.CreateFromPemFile(ClientCertificateFile),
         },
     });
 
     private ClusterRecord Cluster => new LocalMachine(this, default).Cluster;
+
+    /// <summary>etcd refuses the certificate of a witness's replica.</summary>
+    private string ClientCertificateFile =>
+        new LocalMachine(this, default).Layout.Role.IsWitness ? EngineUnit.Etcd.CertificateFile : MachinePaths.CertificateFile;
 
     public string Read(string path) => File.Exists(path) ? File.ReadAllText(path) : "";
 
@@ -96,8 +102,14 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
         return [.. rows];
     }
 
-    public Task<SetupResponse> SendAsync(string server, SetupRequest request, CancellationToken cancellation) =>
-        SetupChannel.SendAsync(new(server, Ports.Setup), SetupChannel.Trusting(Cluster.Authority, server), request, cancellation);
+    /// <summary>In an IPv4 cluster it uses IPv4, because the receiver learns from the request at which address it is reached.</summary>
+    public Task<SetupResponse> SendAsync(string server, SetupRequest request, CancellationToken cancellation)
+    {
+        ClusterRecord cluster = Cluster;
+        return SetupChannel.SendAsync(
+            new(server, Ports.Setup, cluster.IsIpv6 ? AddressFamily.Unspecified : AddressFamily.InterNetwork),
+            SetupChannel.Trusting(cluster.Authority, server), request, cancellation);
+    }
 
     public void Log(LogEvent id, string text) => log(id, text);
 

@@ -88,7 +88,7 @@ internal sealed class MachineStore(LocalMachine machine)
         machine.Host.Delete(MachineFiles.Withdrawn(cluster, state.Node));
         GeneratedFile[] ofHost = MachineLayout.When(
             machine.IsContainerHost && layout.Role.IsWitness, new GeneratedFile(HostCompose.WitnessDropIn, $"{MachineFiles.Notice}\n"));
-        await WriteAsync([.. MachineFiles.Of(cluster, state, machine.Host.Read), .. ofHost]);
+        await WriteAsync([.. LimitedAuthority.FilesOf(layout), .. MachineFiles.Of(cluster, state, machine.Host.Read), .. ofHost]);
         await (cluster.OnlyVotes(state.Node) ? WitnessUpgrade.CompleteAsync(machine) : Task.CompletedTask);
         return cluster;
     }

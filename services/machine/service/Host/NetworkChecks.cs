@@ -11,7 +11,7 @@ internal static class NetworkChecks
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>A server's name must resolve, and only this machine's name may resolve to this machine.</summary>
-    /// <remarks>Debian maps the host name to 127.0.1.1. That works for a server that listens on all addresses.</remarks>
+    /// <remarks>Debian maps the host name to 127.0.1.1, which <see cref="ListenAddress"/> corrects.</remarks>
     public static async Task<string?> CheckNameAsync(
         string name, string self, bool isServer, CancellationToken cancellation, bool isIpv6 = false)
     {
@@ -88,9 +88,9 @@ internal static class NetworkChecks
     }
 
     /// <summary>For this machine's own name, .NET would add the addresses of all interfaces.</summary>
-    private static async Task<IPAddress[]> LookUpAsync(string name, CancellationToken cancellation) =>
+    public static async Task<IPAddress[]> LookUpAsync(string name, CancellationToken cancellation, params string[] options) =>
     [
-        .. (await SystemProgram.RunAsync(["getent", "ahosts", name], cancellation, ConnectTimeout).OrNullAsync() ?? "")
+        .. (await SystemProgram.RunAsync(["getent", .. options, "ahosts", name], cancellation, ConnectTimeout).OrNullAsync() ?? "")
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => IPAddress.Parse(line.Split(' ')[0])).Distinct(),
     ];
 

@@ -40,7 +40,7 @@ internal static class SetupChannel
             !(isForeign = Certificates.IsForeign(certificate, trust.CertificateChainPolicy)) && errors == SslPolicyErrors.None;
         try
         {
-            using TcpClient client = new();
+            using TcpClient client = server.AddressFamily == AddressFamily.Unspecified ? new() : new(server.AddressFamily);
             limit.CancelAfter(ConnectTimeout);
             await client.ConnectAsync(server.Host, server.Port, limit.Token);
             await using SslStream stream = new(client.GetStream());

@@ -75,7 +75,8 @@ internal static class MachineRefresh
         string change = address is null ? "listen on all addresses" : $"set the address {address}";
         await steps.RunAsync($"{change}; reboot this machine to complete the change", async () =>
         {
-            machine.Store.Save(machine.State with { Address = address?.ToString() });
+            machine.Store.Save(
+                machine.State with { Address = address?.ToString(), IsAddressFound = false, KeepsAllAddresses = address is null });
             await machine.Store.RegenerateAsync();
             if (address is null)
             {
@@ -106,6 +107,7 @@ internal static class MachineRefresh
     private static async Task UpdateServerAsync(ClusterRecord cluster, bool adapts, LocalMachine machine)
     {
         await CertificateRenewal.RenewIfDueAsync(machine);
+        await (machine.State.IsComplete ? ListenAddress.ReviewAsync(machine) : Task.CompletedTask);
         MachineState state = machine.State;
         if (cluster.IsServer(state.Node) && state.IsComplete && !await machine.Units.IsEnabledAsync(MachineLayout.RepairUnit))
         {

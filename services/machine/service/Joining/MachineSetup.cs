@@ -36,6 +36,7 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
             await steps.RunAsync("check that the servers reach this machine", new ReachabilityCheck(role.Node, machine).RunAsync);
         }
 
+        await (steps.IsDryRun ? Task.CompletedTask : ListenAddress.ReviewAsync(machine));
         if (!steps.IsDryRun && Member.ChangedLayout)
         {
             await Layout.AdaptAsync(OtherServers);

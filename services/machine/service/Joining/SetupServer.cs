@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Machine.Core.Layout;
@@ -106,7 +107,10 @@ internal static class SetupServer
     {
         using X509Certificate2 certificate = Certificates.Own();
         using Socket connection = new(new SafeSocketHandle(0, ownsHandle: false));
-        await SetupChannel.ServeAsync(connection, certificate, request => HandleAsync(request, machine), machine.Cancellation);
+        IPAddress local = (connection.LocalEndPoint as IPEndPoint)?.Address ?? IPAddress.IPv6None;
+        await SetupChannel.ServeAsync(
+            connection, certificate, async request => ListenAddress.Note(request, await HandleAsync(request, machine), local, machine),
+            machine.Cancellation);
     }
 
     private static async Task ApplyLayoutAsync(LocalMachine machine)

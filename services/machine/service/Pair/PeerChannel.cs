@@ -70,7 +70,7 @@ internal sealed class PeerChannel(string peer, LocalMachine machine) : IAsyncDis
             {
                 ServerCertificate = certificate,
                 ClientCertificateRequired = true,
-                RemoteCertificateValidationCallback = Certificates.AcceptOnly(machine.Cluster.Founding),
+                RemoteCertificateValidationCallback = Certificates.AcceptOnly(machine.Cluster.Founding, peer),
                 CertificateChainPolicy = Certificates.TrustOnly(machine.Cluster.Authority),
             };
             await stream.AuthenticateAsServerAsync(options, limit.Token);
@@ -107,7 +107,7 @@ internal sealed class PeerChannel(string peer, LocalMachine machine) : IAsyncDis
         SslStream stream = _stream = new(new NetworkStream(socket, ownsSocket: true));
         using X509Certificate2 certificate = Certificates.Own();
         SslClientAuthenticationOptions options = SetupChannel.Trusting(cluster.Authority, peer);
-        options.RemoteCertificateValidationCallback = Certificates.AcceptOnly(cluster.Founding);
+        options.RemoteCertificateValidationCallback = Certificates.AcceptOnly(cluster.Founding, peer);
         options.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate;
         await stream.AuthenticateAsClientAsync(options, cancellation);
         return stream;

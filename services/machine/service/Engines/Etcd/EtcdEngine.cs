@@ -28,8 +28,11 @@ internal sealed class EtcdEngine(LocalMachine machine) : IEngine
         {
             await (await etcd.FindAsync(machine.Node) is null
                 ? etcd.Client.AddLearnerAsync(EngineFiles.PeerUrl(machine.Node)) : Task.CompletedTask);
-            return [.. (await etcd.Client.ListAsync()).Select(peer => peer.PeerUrl.Split('/', ':')[^2])];
+            return [.. (await etcd.Client.ListAsync()).Select(peer => peer.PeerUrl.Split('/', ':') is [.., var host, _] ? host : "")];
         }, machine);
+
+        // The names go into etcd's environment, and a witness can add a member with any name.
+        Array.ForEach(members, MachineNames.Check);
         WriteBootstrap(members, isNew: sponsor is null);
         await machine.Units.EnableAsync(Unit.Name);
         await Retry.UntilAsync("the local etcd member", async () =>

@@ -119,7 +119,6 @@ services:
       - secrets-node1:/for/node1
       - secrets-node2:/for/node2
       - secrets-node3:/for/node3
-      - secrets-rmtab:/for/rmtab
 
   rabbitmq:
     <<: *service
@@ -256,19 +255,19 @@ services:
     <<: *rmtab
     build: {<<: *sources, target: rmtab, args: *version}
     environment: {<<: *rmtab-settings, Quorate__Node: node1}
-    volumes: [secrets-rmtab:/run/secrets:ro, rmtab1:/var/lib/quorate, nfs1:/var/lib/nfs, exports:/srv/exports]
+    volumes: [secrets-node1:/run/secrets:ro, rmtab1:/var/lib/quorate, nfs1:/var/lib/nfs, exports:/srv/exports]
 
   rmtab2:
     <<: *rmtab
     depends_on: {<<: *what-rmtab-needs, rmtab1: {condition: service_started}}
     environment: {<<: *rmtab-settings, Quorate__Node: node2}
-    volumes: [secrets-rmtab:/run/secrets:ro, rmtab2:/var/lib/quorate, nfs2:/var/lib/nfs, exports:/srv/exports]
+    volumes: [secrets-node2:/run/secrets:ro, rmtab2:/var/lib/quorate, nfs2:/var/lib/nfs, exports:/srv/exports]
 
   rmtab3:
     <<: *rmtab
     depends_on: {<<: *what-rmtab-needs, rmtab1: {condition: service_started}}
     environment: {<<: *rmtab-settings, Quorate__Node: node3}
-    volumes: [secrets-rmtab:/run/secrets:ro, rmtab3:/var/lib/quorate, nfs3:/var/lib/nfs, exports:/srv/exports]
+    volumes: [secrets-node3:/run/secrets:ro, rmtab3:/var/lib/quorate, nfs3:/var/lib/nfs, exports:/srv/exports]
 
 networks:
   # Programs to broker and database; programs of the nodes to broker and quorum, and to each other. A node reaches neither scheduler nor database.
@@ -289,7 +288,6 @@ volumes:
   secrets-node1: {}
   secrets-node2: {}
   secrets-node3: {}
-  secrets-rmtab: {}
   rabbitmq: {}
   postgres: {}
   quorum1: {}

@@ -65,7 +65,7 @@ internal static class EvaluationMessages
 
         new(CatalogueMessage.MessageIncomplete, Error, Scheduler,
             "Error receiving entire request", [],
-            "A message has missing or invalid fields, or was published to the wrong exchange. "
+            "A message has missing or invalid fields, came through the wrong exchange, or was sent in another node's name. "
             + "It was moved to the error queue, and the sender was notified if it named a reply queue.",
             "Read the error in `quorate queues`, correct the sending program and resend the message. "
             + "Then run `quorate queues drop ID --yes`. Services are not affected."),

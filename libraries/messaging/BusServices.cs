@@ -4,6 +4,8 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
+using Quorate.Contracts;
+using Quorate.Hosting.Access;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Queries;
@@ -97,9 +99,12 @@ public static class BusServices
         services.AddSingleton(provider => new Instruments(provider.GetRequiredService<IMeterFactory>(), component));
         services.AddSingleton<Gauges>();
         services.AddSingleton<Exposition>();
-        services.AddSingleton(static provider => new MessageRaiser(
+        services.AddSingleton(provider => new MessageRaiser(
             provider.GetRequiredService<IBusSender>(), provider.GetRequiredService<Instruments>(),
-            provider.GetRequiredService<TimeProvider>()));
+            provider.GetRequiredService<TimeProvider>())
+        {
+            OwnNode = BusTraffic.IsOnNode(component) ? new NodeName(provider.GetRequiredService<QuorateOptions>().Node) : null,
+        });
     }
 
     internal static void AddCommon(IServiceCollection services, QuorateOptions options)

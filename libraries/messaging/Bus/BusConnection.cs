@@ -26,6 +26,7 @@ public sealed class BusConnection : IAsyncDisposable
         Options = options;
         _logger = loggers.CreateLogger<BusConnection>();
         _supervisor = new BusSupervisor(options, loggers);
+        Senders = new SenderCheck(new UpgradeGate(options.BusPrefix, TimeProvider.System));
         _replies = new ReplyChannel(options);
         _rejections = new OutageLog(_logger, "Publishing to all queues", TimeProvider.System);
     }
@@ -34,6 +35,8 @@ public sealed class BusConnection : IAsyncDisposable
     public bool IsReady => _supervisor.IsReady;
 
     internal QuorateOptions Options { get; }
+
+    internal SenderCheck Senders { get; }
 
     internal bool IsRabbitMq => Options.Bus != "memory";
 

@@ -19,8 +19,7 @@ internal sealed class BusEndpoints(BusConnection bus, IServiceProvider services,
         configure(builder);
         if (bus.IsRabbitMq && builder.RequiredPermission is { } unused)
         {
-            // On a connection of its own, because a refusal closes the channel.
-            await Connected.RemoveExchangeAsync(bus.Options, bus.Prefixed(unused), cancellationToken);
+            await RequireWritableAsync(bus.Prefixed(unused), bus.Prefixed(queue), cancellationToken);
         }
 
         WatchedEndpoint endpoint = bus.Connect(queue, configurator => builder.Apply(configurator, services, bus));
@@ -39,6 +38,17 @@ internal sealed class BusEndpoints(BusConnection bus, IServiceProvider services,
         {
             await connected.DisposeAsync();
             throw;
+        }
+    }
+
+    /// <summary>Removing a binding needs the permission to write to its destination, and changes nothing if there is none.</summary>
+    private async Task RequireWritableAsync(string exchange, string own, CancellationToken cancellation)
+    {
+        await using IConnection connection = await RabbitMqHost.ConnectAsync(RabbitMqHost.Factory(bus.Options), bus.Options, cancellation);
+        if (!await Permission.IsGrantedAsync(
+            connection, channel => channel.ExchangeUnbindAsync(exchange, own, "", cancellationToken: cancellation)))
+        {
+            throw new BusUnavailableException("this node's broker user lacks a permission; repeat quorate broker users");
         }
     }
 
@@ -63,7 +73,7 @@ internal sealed class BusEndpoints(BusConnection bus, IServiceProvider services,
         }
 
         /// <summary>The queue expires by itself, and is its connection's alone until then; its exchange would stay.</summary>
-        public static async Task RemoveExchangeAsync(QuorateOptions options, string name, CancellationToken cancellationToken)
+        private static async Task RemoveExchangeAsync(QuorateOptions options, string name, CancellationToken cancellationToken)
         {
             await using IConnection connection = await RabbitMqHost.ConnectAsync(RabbitMqHost.Factory(options), options, cancellationToken);
             await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: cancellationToken);

@@ -1,7 +1,9 @@
 using MassTransit;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Quorate.Hosting.Access;
 using Quorate.Hosting.Logging;
+using Quorate.Hosting.Settings;
 using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Bus;
@@ -25,7 +27,7 @@ public sealed class BusProbe : BackgroundService
     private readonly IServiceProvider _services;
     private readonly TimeProvider _time;
     private readonly OutageLog _outage;
-    private readonly string _queue = $"probe.{Guid.NewGuid():N}";
+    private readonly string _queue;
     private readonly SemaphoreSlim _answered = new(0);
     private readonly TaskCompletionSource<WatchedEndpoint> _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _sequence;
@@ -38,6 +40,7 @@ public sealed class BusProbe : BackgroundService
     internal BusProbe(BusConnection bus, IServiceProvider services, TimeProvider time, ILogger<BusProbe> logger)
     {
         _bus = bus;
+        _queue = NameOf(bus.Options, $"{Guid.NewGuid():N}");
         _services = services;
         _time = time;
         _outage = new OutageLog(logger, "The broker check", time);
@@ -61,6 +64,9 @@ public sealed class BusProbe : BackgroundService
         _answered.Dispose();
         base.Dispose();
     }
+
+    /// <summary>No queue is bound to this exchange.</summary>
+    internal static string PublishExchange(QuorateOptions options) => NameOf(options, "publish");
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -94,6 +100,10 @@ public sealed class BusProbe : BackgroundService
         }
     }
 
+    /// <summary>A node's broker user has only the names with its node, so that it cannot disturb the probes of other machines.</summary>
+    private static string NameOf(QuorateOptions options, string name) =>
+        options.Node.Length == 0 ? $"probe.{name}" : $"probe.{BusPermissions.Plain(new(options.Node))}.{name}";
+
     private void NoteAnswer(long at)
     {
         if (!IsAlive)
@@ -110,7 +120,7 @@ public sealed class BusProbe : BackgroundService
         long deliveredAt = Volatile.Read(ref _deliveredAt);
         bool isReceiving = deliveredAt != 0 && _bus.IsRabbitMq && IsAlive;
         // A temporary queue's exchange is declared as such by the sender too, or the broker refuses the second declaration.
-        string exchange = isReceiving ? BusSupervisor.PublishProbe : $"{_queue}?temporary=true";
+        string exchange = isReceiving ? PublishExchange(_bus.Options) : $"{_queue}?temporary=true";
         bool isSent = await _bus.TryDeliverAsync(ping, typeof(BusPing), exchange, cancellationToken);
         bool isBack = isSent && (isReceiving || await _answered.WaitAsync(AnswerWait, cancellationToken));
         Volatile.Write(ref _deliveredAt, 0);

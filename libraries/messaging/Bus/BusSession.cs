@@ -3,6 +3,7 @@ using MassTransit;
 using MassTransit.RabbitMqTransport;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Access;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using RabbitMQ.Client;
@@ -21,6 +22,7 @@ internal sealed class BusSession : IAsyncDisposable
     private readonly bool _areHintsTransient;
     private readonly BusStart _start;
     private IConnection? _connection;
+    private string _login = "";
     private int _connects;
 
     /// <param name="options">The settings.</param>
@@ -35,8 +37,12 @@ internal sealed class BusSession : IAsyncDisposable
             ? MassTransit.Bus.Factory.CreateUsingInMemory(NameExchanges)
             : MassTransit.Bus.Factory.CreateUsingRabbitMq(configurator =>
             {
-                RabbitMqHost.Configure(configurator, options, broker, RefuseReconnectAsync);
+                _login = RabbitMqHost.Configure(configurator, options, broker, RefuseReconnectAsync);
                 NameExchanges(configurator);
+                if (IsOfNode)
+                {
+                    ImportedExchanges.ApplyToPublishes(configurator);
+                }
             });
         Control.ConnectSendObserver(new RejectionObserver());
         Control.ConnectPublishObserver(new RejectionObserver());
@@ -56,6 +62,8 @@ internal sealed class BusSession : IAsyncDisposable
 
     public bool IsUsable => _start.IsDone && !Failure.IsCompleted;
 
+    private bool IsOfNode => NodeLogins.NodeOf(_login) is not null;
+
     public Task StartAsync() => _start.RunAsync();
 
     public void Fail(string reason) => _failure.TrySetResult(reason);
@@ -68,6 +76,10 @@ internal sealed class BusSession : IAsyncDisposable
             configurator.ConnectReceiveEndpointObserver(new ObserverUntil(Failure, observer, () => _consuming.TryRemove(queue, out _)));
             (configurator as IRabbitMqReceiveEndpointConfigurator)
                 ?.ConfigureChannel(pipe => pipe.UseExecute(made => Watch(made, observer)));
+            if (IsOfNode && configurator is IRabbitMqReceiveEndpointConfigurator rabbit)
+            {
+                rabbit.ConfigureChannel(pipe => pipe.UseFilter(new ImportedExchanges(_prefix)));
+            }
             configure(configurator);
         });
 
@@ -77,6 +89,13 @@ internal sealed class BusSession : IAsyncDisposable
         RejectionObserver.SendAsync(
             async (observe, token) =>
             {
+                BusRoute? route = BusTraffic.Find(type);
+                if (route is { IsBetweenNodes: true } && IsOfNode && exchange is not null)
+                {
+                    IConnection connection = _connection ?? throw new BusUnavailableException("no queue is connected yet");
+                    await UndeclaredSend.SendAsync(connection, _login, message, _prefix + exchange.Split('?')[0], token);
+                    return;
+                }
                 if (exchange is null)
                 {
                     await Control.Publish(message, type, Pipe.Execute<PublishContext>(Prepare), token);
@@ -92,9 +111,11 @@ internal sealed class BusSession : IAsyncDisposable
                     observe(context);
                     context.MessageId = messageId;
                     context.Durable &= !(_areHintsTransient && message is NodeHeartbeat or NodeInventory or MembershipChanged);
-                    if (exchange is not null && context is RabbitMqSendContext rabbit)
+                    if (context is RabbitMqSendContext rabbit)
                     {
-                        rabbit.Mandatory = isMandatory;
+                        rabbit.Mandatory = exchange is null ? rabbit.Mandatory : isMandatory;
+                        // Not on commands, where it would make the daemon their author.
+                        rabbit.BasicProperties.UserId = route is { IsFromNodes: true } ? _login : null;
                     }
                 }
             },

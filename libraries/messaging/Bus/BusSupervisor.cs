@@ -14,9 +14,6 @@ namespace Quorate.Hosting.Bus;
 /// </remarks>
 internal sealed class BusSupervisor : IAsyncDisposable
 {
-    /// <summary>No queue is bound to this exchange. Every program's broker user may write to <c>probe.*</c>.</summary>
-    public const string PublishProbe = "probe.publish";
-
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
 
@@ -167,7 +164,7 @@ internal sealed class BusSupervisor : IAsyncDisposable
     }
 
     /// <summary>Also ends with the trial connection, because MassTransit needs seconds to report the loss of its own.</summary>
-    private static async Task VerifyAsync(BusSession session, IConnection trial, CancellationToken cancellationToken)
+    private async Task VerifyAsync(BusSession session, IConnection trial, CancellationToken cancellationToken)
     {
         trial.ConnectionShutdownAsync += (_, shutdown) =>
         {
@@ -193,11 +190,12 @@ internal sealed class BusSupervisor : IAsyncDisposable
         }
     }
 
-    private static async Task TestAsync(BusSession session, CancellationToken cancellationToken)
+    private async Task TestAsync(BusSession session, CancellationToken cancellationToken)
     {
         await session.StartAsync().WaitAsync(cancellationToken);
         BusPing ping = new() { Sequence = 0 };
-        await session.SendAsync(ping, typeof(BusPing), Guid.NewGuid(), PublishProbe, isMandatory: false, cancellationToken)
+        string exchange = BusProbe.PublishExchange(_options);
+        await session.SendAsync(ping, typeof(BusPing), Guid.NewGuid(), exchange, isMandatory: false, cancellationToken)
             .WaitAsync(cancellationToken);
     }
 

@@ -156,7 +156,7 @@ public sealed class EndpointBuilder
         return this;
     }
 
-    /// <summary>An exchange that the broker's user must be allowed to configure. Otherwise the endpoint does not connect.</summary>
+    /// <summary>An exchange that the broker's user must be allowed to write to. Otherwise the endpoint does not connect.</summary>
     internal string? RequiredPermission { get; set; }
 
     /// <summary>The queue ends with this process: events to every replica.</summary>
@@ -170,6 +170,7 @@ public sealed class EndpointBuilder
     {
         endpoint.PrefetchCount = PrefetchCount;
         endpoint.ConcurrentMessageLimit = ConcurrencyMax;
+        endpoint.PublishFaults = false; // Nothing subscribes to them, and a node could delete their exchanges.
         if (endpoint is IRabbitMqReceiveEndpointConfigurator rabbit)
         {
             ApplyTopology(rabbit, services, bus);
@@ -197,6 +198,7 @@ public sealed class EndpointBuilder
             pipe.UseFilter(new UserIdFilter());
             pipe.UseFilter(new DeadLetterTransportFilter());
         });
+        endpoint.UseFilter(bus.Senders);
         if (_batchFilter is { } batches)
         {
             endpoint.UseFilter(batches(services));

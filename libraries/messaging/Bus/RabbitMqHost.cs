@@ -49,7 +49,8 @@ internal static class RabbitMqHost
     /// <summary>True if there is another broker to turn to, in a cluster or as a standby.</summary>
     public static bool HasOthers(QuorateOptions options) => options.BusNodeList().Count > 0;
 
-    public static void Configure(
+    /// <summary>Returns the name of the user that will log in.</summary>
+    public static string Configure(
         IRabbitMqBusFactoryConfigurator configurator, QuorateOptions options, AmqpTcpEndpoint broker,
         RefreshConnectionFactoryCallback beforeConnect)
     {
@@ -57,10 +58,11 @@ internal static class RabbitMqHost
         configurator.SendTopology.ConfigureDeadLetterSettings = ParkedBounds.Apply;
         Uri address = new(AddressOf(options));
         string[] user = address.UserInfo.Split(':', 2);
+        string login = user[0].Length == 0 ? "guest" : Uri.UnescapeDataString(user[0]);
         string virtualHost = Uri.UnescapeDataString(address.AbsolutePath.TrimStart('/'));
         configurator.Host(broker.HostName, (ushort)broker.Port, virtualHost.Length == 0 ? "/" : virtualHost, host =>
         {
-            host.Username(user[0].Length == 0 ? "guest" : Uri.UnescapeDataString(user[0]));
+            host.Username(login);
             host.Password(user.Length < 2 ? "guest" : Uri.UnescapeDataString(user[1]));
             if (IsEncrypted(address))
             {
@@ -80,6 +82,7 @@ internal static class RabbitMqHost
             host.RequestedConnectionTimeout(ConnectWait);
             host.OnRefreshConnectionFactory = beforeConnect;
         });
+        return login;
     }
 
     /// <summary>For a connection beside the transport's. It does not recover by itself.</summary>
@@ -191,11 +194,17 @@ internal static class RabbitMqHost
         && new[] { options.Node, Environment.MachineName, "localhost", "127.0.0.1" }
             .Contains(broker.HostName, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The file's address if it differs from the one at the start only in its password.</summary>
+    /// <summary>The file's address if it differs from the one at the start only in its login.</summary>
     private static string AddressOf(QuorateOptions options) =>
         Uri.TryCreate(SecretFile.TryRead(options.BusFile), UriKind.Absolute, out Uri? current)
-            && new UriBuilder(current) { Password = "" }.ToString() == new UriBuilder(options.Bus) { Password = "" }.ToString()
+            && WithoutLogin(new(current)) == WithoutLogin(new(options.Bus))
             ? current.OriginalString : options.Bus;
+
+    private static string WithoutLogin(UriBuilder address)
+    {
+        (address.UserName, address.Password) = ("", "");
+        return address.ToString();
+    }
 
     private static bool IsEncrypted(Uri address) => address.Scheme == "amqps";
 }

@@ -15,7 +15,7 @@ namespace Quorate.Hosting.Bus;
 /// </summary>
 internal sealed class TypedJson(string prefix) : IMessageDeserializer
 {
-    private const string TypeHeader = "MT-MessageType";
+    public const string TypeHeader = "MT-MessageType";
     private const RawSerializerOptions Reading = RawSerializerOptions.CopyHeaders;
 
     public static readonly ContentType JsonContentType = new("application/json");

@@ -3,7 +3,7 @@ using MassTransit;
 
 namespace Quorate.Hosting.Bus;
 
-/// <summary>Makes the deserializer of plain JSON; nothing of ours is ever sent that way.</summary>
+/// <summary>Makes the deserializer of plain JSON.</summary>
 internal sealed class TypedJsonFactory(string prefix) : ISerializerFactory
 {
     public ContentType ContentType => TypedJson.JsonContentType;

@@ -19,6 +19,9 @@ public sealed class MessageRaiser
         _time = time;
     }
 
+    /// <summary>Set in a process on a node, whose messages must all name that node.</summary>
+    internal NodeName? OwnNode { get; init; }
+
     /// <summary>Raises it when the transaction commits.</summary>
     public Task RaiseAsync(
         UnitOfWork work, int number, string text, string component, ServiceName? service = null, NodeName? node = null)
@@ -37,5 +40,5 @@ public sealed class MessageRaiser
     }
 
     private MessageRaised Message(int number, string text, string component, ServiceName? service, NodeName? node) =>
-        new() { Number = number, Text = text, At = _time.GetUtcNow(), Component = component, Service = service, Node = node };
+        new() { Number = number, Text = text, At = _time.GetUtcNow(), Component = component, Service = service, Node = node ?? OwnNode };
 }

@@ -6,4 +6,8 @@ namespace Quorate.Hosting.Access;
 /// <param name="Write">What it may publish to, and bind to something.</param>
 /// <param name="Read">What it may consume, and subscribe to.</param>
 /// <remarks>Source: RabbitMQ, "Access Control", the table of operations and permissions.</remarks>
-public sealed record BusGrant(string User, string Configure, string Write, string Read);
+public sealed record BusGrant(string User, string Configure, string Write, string Read)
+{
+    /// <summary>An import removes no user, but this takes all its permissions.</summary>
+    public static BusGrant Nothing(string user) => new(user, "^$", "^$", "^$");
+}

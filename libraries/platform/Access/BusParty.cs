@@ -9,10 +9,10 @@ public enum BusParty
     /// <summary>All schedulers.</summary>
     Scheduler,
 
-    /// <summary>An executor; one user for each node, or one for all of them.</summary>
+    /// <summary>An executor. Its user, one for each node or one for all of them, also serves <see cref="Rmtab"/>.</summary>
     Executor,
 
-    /// <summary>The keepers of NFS state.</summary>
+    /// <summary>The keepers of NFS state. Those of 0.5.0 share a user, which has no permissions after the upgrade.</summary>
     Rmtab,
 
     /// <summary>A person or program that may give commands.</summary>

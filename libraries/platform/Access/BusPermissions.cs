@@ -5,10 +5,16 @@ namespace Quorate.Hosting.Access;
 /// <summary>The permissions at the broker that follow from <see cref="BusTraffic"/>: what each user needs, and nothing else.</summary>
 /// <remarks>
 /// MassTransit declares an exchange before it publishes or subscribes to it, which needs the permission to configure. That also permits
-/// deleting it, so operators and observers have it for their requests, but not for events (docs/decisions/0053).
+/// deleting it, so operators and observers have it for their requests, but not for events (docs/decisions/0053). A node's user has
+/// it only for names of its own.
 /// </remarks>
 public static class BusPermissions
 {
+    /// <summary>
+    /// No such exchange exists. The daemons may configure it as long as the broker admits nodes of 0.5.0, which set no <c>user_id</c>.
+    /// </summary>
+    internal const string UpgradeMark = "probe.upgrade";
+
     /// <summary>The exchange without a name, as the broker calls it in permissions: it leads to every queue.</summary>
     private const string DefaultExchange = @"amq\.default";
 
@@ -21,7 +27,9 @@ public static class BusPermissions
     /// <summary>Where each program hears its own <c>BusPing</c>.</summary>
     private const string Probes = @"probe\..+";
 
-    /// <summary>Where the transport tells that a handler failed; nobody of ours listens.</summary>
+    private const string ProbesWithoutMark = @"probe\.(?!upgrade$).+";
+
+    /// <summary>Where a process of 0.5.0 tells that a handler failed; nobody of ours listens.</summary>
     private const string Faults = "MassTransit:(Receive)?Fault.*";
 
     private const string Executors = @"executor\..+";
@@ -38,20 +46,31 @@ public static class BusPermissions
     /// <summary>The users of a cluster with what each may do.</summary>
     /// <param name="prefix"><c>Quorate:BusPrefix</c>.</param>
     /// <param name="nodes">Each gets a user <c>executor.NODE</c> that can be no other node; empty makes one user <c>executor</c> for all.</param>
-    public static IReadOnlyList<BusGrant> Of(string prefix, IReadOnlyList<NodeName> nodes) =>
+    /// <param name="isUpgrading">A process of 0.5.0 may still run.</param>
+    public static IReadOnlyList<BusGrant> Of(string prefix, IReadOnlyList<NodeName> nodes, bool isUpgrading = false) =>
     [
-        .. Enum.GetValues<BusParty>().Where(static party => party != BusParty.Executor).Select(party => Of(party, prefix, null)),
+        .. Enum.GetValues<BusParty>().Where(static party => party != BusParty.Executor)
+            .Select(party => Of(party, prefix, null, isUpgrading)),
         .. nodes.Count == 0
-            ? [Of(BusParty.Executor, prefix, null)]
-            : nodes.Select(node => Of(BusParty.Executor, prefix, node)).DistinctBy(static permission => permission.User),
+            ? [Of(BusParty.Executor, prefix, null, isUpgrading)]
+            : nodes.Select(node => Of(BusParty.Executor, prefix, node, isUpgrading)).DistinctBy(static permission => permission.User),
     ];
 
     /// <summary>What one party may do.</summary>
     /// <param name="party">Which.</param>
     /// <param name="prefix"><c>Quorate:BusPrefix</c>.</param>
     /// <param name="node">Of an executor: its node, or null for any.</param>
-    public static BusGrant Of(BusParty party, string prefix, NodeName? node)
+    /// <param name="isUpgrading">A process of 0.5.0 may still run.</param>
+    public static BusGrant Of(BusParty party, string prefix, NodeName? node, bool isUpgrading = false)
     {
+        if (party == BusParty.Executor)
+        {
+            return OfNode(prefix, node, isUpgrading);
+        }
+        if (party == BusParty.Rmtab && !isUpgrading)
+        {
+            return BusGrant.Nothing(NameOf(party, null));
+        }
         bool isPerson = BusTraffic.People.Contains(party);
         string own = Own(party, node);
         string[] published = [.. BusTraffic.Routes.Where(route => !route.IsSent && route.Senders.Contains(party)).Select(static route => route.Message)];
@@ -65,12 +84,11 @@ public static class BusPermissions
                 Pattern(prefix, [own, .. published, Literal(QueueNames.SchedulerResponders)], temporary));
             return new BusGrant(NameOf(party, node), declared, written, Pattern(prefix, [own, .. heard], temporary));
         }
-        string[] mine = [own, Probes, Faults];
+        string[] mine = isUpgrading ? [own, Probes, Faults] : [own, ProbesWithoutMark];
         string[] sentTo = party switch
         {
             BusParty.Rmtab => [Executors],
             BusParty.Quorum or BusParty.Scheduler => [Executors, Askers],
-            BusParty.Executor => [node is { } one ? Literal(QueueNames.Rmtab(one)) : AnyRmtab, Clones],
             _ => [],
         };
         // Responses go through the default exchange. MassTransit sends a fault to the exchange of the response queue.
@@ -85,12 +103,33 @@ public static class BusPermissions
     /// <summary>The user's name: the party's, and of an executor its node's.</summary>
     public static string NameOf(BusParty party, NodeName? node) => party.ToString().ToLowerInvariant() + (node is { } one ? $".{Plain(one)}" : "");
 
+    /// <summary>A node's name as its queue has it.</summary>
+    internal static string Plain(NodeName node) => QueueNames.Executor(node, new Incarnation(""))["executor.".Length..^1];
+
+    /// <summary>The user of a node's executor and rmtab service, or with null, that of all nodes.</summary>
+    private static BusGrant OfNode(string prefix, NodeName? node, bool isUpgrading)
+    {
+        BusParty[] parties = [BusParty.Executor, BusParty.Rmtab];
+        string[] published =
+            [.. BusTraffic.Routes.Where(route => route is { IsSent: false, IsFromNodes: true }).Select(route => route.Message)];
+        string[] heard = [.. BusTraffic.Routes.Where(route => route.Receivers.Overlaps(parties)).Select(route => route.Message)];
+        string? name = node is { } one ? Literal(Plain(one)) : null;
+        string[] mine =
+        [
+            Own(BusParty.Executor, node), name is null ? AnyRmtab : $@"rmtab\.{name}(\.[0-9a-f]{{32}})?(_error|_skipped)?",
+            .. isUpgrading ? [Probes, Faults] : new[] { name is null ? ProbesWithoutMark : $@"probe\.{name}\.[^.]+" },
+        ];
+        string[] declared = isUpgrading || node is null ? [.. published.Union(heard)] : [];
+        return new BusGrant(
+            NameOf(BusParty.Executor, node),
+            Pattern(prefix, [.. mine, .. declared], []),
+            Pattern(prefix, [.. mine, .. published, Clones], []),
+            Pattern(prefix, [.. mine, .. heard], []));
+    }
+
     private static string Own(BusParty party, NodeName? node) =>
         // No dot in the last part, the incarnation: n1 must not read what is for a node n1.b.
         node is { } one ? $@"executor\.{Literal(Plain(one))}\.[^.]+" : $@"{party.ToString().ToLowerInvariant()}\..+";
-
-    /// <summary>A node's name as its queue has it.</summary>
-    private static string Plain(NodeName node) => QueueNames.Executor(node, new Incarnation(""))["executor.".Length..^1];
 
     private static string Pattern(string prefix, IReadOnlyList<string> names, IReadOnlyList<string> unprefixed) =>
         $"^({string.Join('|', [$"{Literal(prefix)}({string.Join('|', names)})", .. unprefixed])})$";

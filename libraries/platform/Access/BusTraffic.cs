@@ -1,5 +1,7 @@
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using static Quorate.Hosting.Access.BusParty;
 
@@ -18,6 +20,8 @@ public static class BusTraffic
 
     /// <summary>Every message of the contracts that has a route, by name.</summary>
     public static IReadOnlyList<BusRoute> Routes { get; } = [.. Messages().Select(RouteOf).OfType<BusRoute>()];
+
+    private static readonly FrozenDictionary<string, BusRoute> ByName = Routes.ToFrozenDictionary(static route => route.Message);
 
     /// <summary>Every record of the contracts that travels by itself, by name; those that are only parts of others are none.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "quorate-machine keeps the whole assembly.")]
@@ -50,39 +54,61 @@ public static class BusTraffic
         nameof(ArbiterSeen) => Event(nameof(ArbiterSeen), [Quorum], [Quorum, Scheduler]),
         nameof(FenceAttempted) => Event(nameof(FenceAttempted), [Quorum], [Scheduler]),
         nameof(ServiceTransitioned) => Event(nameof(ServiceTransitioned), [Scheduler], []),
-        nameof(MessageRaised) => Event(nameof(MessageRaised), [Quorum, Scheduler, Executor, Rmtab], [Scheduler]),
-        nameof(ServiceStatusFailed) => Event(nameof(ServiceStatusFailed), [Executor], [Scheduler]),
+        nameof(MessageRaised) => Event(nameof(MessageRaised), [Quorum, Scheduler, Executor, Rmtab], [Scheduler]).By<MessageRaised>(
+            raised => IsOnNode(raised.Component) ? Sole(raised.Node, raised.Run is { } run ? [run] : null) : null),
+        nameof(ServiceStatusFailed) =>
+            Event(nameof(ServiceStatusFailed), [Executor], [Scheduler]).By<ServiceStatusFailed>(report => report.Node),
 
         // No event for everybody: its facts hold a digest of a check's URL, against which a password could be guessed.
-        nameof(OperationEnded) => Published(nameof(OperationEnded), [Executor], [Scheduler]),
-        nameof(NodeHeartbeat) => Published(nameof(NodeHeartbeat), [Executor], [Quorum]),
-        nameof(NodeInventory) => Published(nameof(NodeInventory), [Executor], [Scheduler]),
-        nameof(RequestConfiguration) => Published(nameof(RequestConfiguration), [Executor], [Scheduler]),
+        nameof(OperationEnded) => Published(nameof(OperationEnded), [Executor], [Scheduler]).By<OperationEnded>(report => report.Node),
+        nameof(NodeHeartbeat) => Published(nameof(NodeHeartbeat), [Executor], [Quorum]).By<NodeHeartbeat>(heartbeat => heartbeat.Node),
+        nameof(NodeInventory) =>
+            Published(nameof(NodeInventory), [Executor], [Scheduler]).By<NodeInventory>(report => Sole(report.Node, report.Runs)),
+        nameof(RequestConfiguration) =>
+            Published(nameof(RequestConfiguration), [Executor], [Scheduler]).By<RequestConfiguration>(request => request.Node),
         nameof(RequestMembership) => Published(nameof(RequestMembership), [Scheduler], [Quorum]),
         // No event for everybody: a cluster.conf holds the passwords of fence devices.
         nameof(ConfigurationPublished) => Published(nameof(ConfigurationPublished), [Scheduler], [Quorum, Scheduler, Executor]),
         // These are sent to the exchange of NodeInventory.
-        nameof(NodeInspected) or nameof(CopiesSearched) or nameof(StraysSurveyed) or nameof(AttributesReported)
-            or nameof(StartsReported) =>
-            new BusRoute(message.Name, [Executor], [Scheduler], IsSent: true),
+        nameof(NodeInspected) => SentByNode<NodeInspected>(Executor, Scheduler, report => Sole(report.Node, report.Runs)),
+        nameof(CopiesSearched) => SentByNode<CopiesSearched>(Executor, Scheduler, report => report.Node),
+        nameof(StraysSurveyed) => SentByNode<StraysSurveyed>(Executor, Scheduler, report => report.Node),
+        nameof(AttributesReported) => SentByNode<AttributesReported>(Executor, Scheduler, report => report.Node),
+        nameof(StartsReported) => SentByNode<StartsReported>(Executor, Scheduler, report => report.Node),
         nameof(OperateService) or nameof(InspectNode) or nameof(SearchForCopies) or nameof(StopCopies) or nameof(FreezesChanged)
             or nameof(AttributesChanged) or nameof(RunRollCommand) or nameof(RebootMachine) or nameof(PrepareStarts)
             or nameof(WithdrawStarts) =>
             new BusRoute(message.Name, [Scheduler], [Executor], IsSent: true),
-        nameof(NotifyInstance) or nameof(InstanceNotified) => new BusRoute(message.Name, [Executor], [Executor], IsSent: true),
+        nameof(NotifyInstance) => SentByNode<NotifyInstance>(Executor, Executor, notice => notice.Node),
+        nameof(InstanceNotified) => SentByNode<InstanceNotified>(Executor, Executor, response => response.Node),
         nameof(HeartbeatAnswer) => new BusRoute(nameof(HeartbeatAnswer), [Quorum], [Executor], IsSent: true),
         // Answers to questions go to the queue that the asker named.
         nameof(ServiceHistory) or nameof(NotFound) => new BusRoute(message.Name, [Scheduler], People, IsSent: true),
-        nameof(RmtabChanged) => Event(nameof(RmtabChanged), [Rmtab], [Rmtab]),
-        nameof(RequestRmtab) => Published(nameof(RequestRmtab), [Rmtab], [Rmtab]),
-        nameof(SyncRmtab) => new BusRoute(nameof(SyncRmtab), [Executor], [Rmtab], IsSent: true),
-        nameof(RmtabSynced) => new BusRoute(nameof(RmtabSynced), [Rmtab], [Executor], IsSent: true),
+        nameof(RmtabChanged) => Event(nameof(RmtabChanged), [Rmtab], [Rmtab]).By<RmtabChanged>(change => change.Node),
+        nameof(RequestRmtab) => Published(nameof(RequestRmtab), [Rmtab], [Rmtab]).By<RequestRmtab>(request => request.RequestedBy),
+        nameof(SyncRmtab) => SentByNode<SyncRmtab>(Executor, Rmtab, request => request.Node),
+        nameof(RmtabSynced) => SentByNode<RmtabSynced>(Rmtab, Executor, response => response.Node),
         _ => null,
     };
 
     /// <summary>True for a message to which any program may bind a queue.</summary>
     internal static bool HasSubscribers(Type message) => message.Namespace == Namespace
         && RouteOf(message) is { IsSent: false } route && route.Receivers.Contains(Observer);
+
+    /// <summary>Like <see cref="RouteOf"/>, for each message that is sent or received.</summary>
+    internal static BusRoute? Find(Type message) => message.Namespace == Namespace ? ByName.GetValueOrDefault(message.Name) : null;
+
+    /// <summary>True for the <see cref="MessageRaised.Component"/> of a process that uses a node's login.</summary>
+    internal static bool IsOnNode(string? component) => component is "executor" or "rmtab";
+
+    private static BusRoute By<T>(this BusRoute route, Func<T, NodeName?> speaker) =>
+        route with { SpeakerOf = message => speaker((T)message) };
+
+    private static BusRoute SentByNode<T>(BusParty sender, BusParty receiver, Func<T, NodeName?> speaker) =>
+        new BusRoute(typeof(T).Name, [sender], [receiver], IsSent: true).By(speaker);
+
+    private static NodeName? Sole(NodeName? node, IReadOnlyList<AgentRun>? runs) =>
+        runs?.All(run => run?.Node == node) == false ? null : node;
 
     private static BusRoute Published(string name, ImmutableSortedSet<BusParty> senders, ImmutableSortedSet<BusParty> receivers) =>
         new(name, senders, receivers);

@@ -51,6 +51,9 @@ public sealed class QuorateOptions
     /// <summary>Scheduler: without a <see cref="TokensFile"/>, take commands from other machines too.</summary>
     public bool TrustsNetwork { get; set; }
 
+    /// <summary>Quorum: nodes without a token of their own name may share another. quorate init turns this off.</summary>
+    public bool AcceptsSharedNodeToken { get; set; } = true;
+
     /// <summary>Executor and quorum: path of a file that holds its token for the quorum replicas; empty where those ask for none.</summary>
     public string TokenFile { get; set; } = "";
 

@@ -184,7 +184,8 @@ public static class QuorumHost
         app.MapPost("/heartbeats", static async (NodeHeartbeat heartbeat, FailsafeResponder responder, CancellationToken cancellation) =>
             await responder.RespondAsync(heartbeat, cancellation) is { } answer
                 ? Results.Ok(answer)
-                : Results.StatusCode(StatusCodes.Status503ServiceUnavailable)).RequireAuthorization(ApiRole.Node);
+                : Results.StatusCode(StatusCodes.Status503ServiceUnavailable)).RequireAuthorization(ApiRole.Node)
+            .AddEndpointFilter<HeartbeatSenders>();
         app.MapGet(HttpPeers.Route, static (SilenceWitness witness) => Results.Ok(witness.Report())).RequireAuthorization(ApiRole.Node);
         app.MapGet(EndedIncarnation.Route, static (EndedIncarnations ends) => ends.List()).RequireAuthorization(ApiRole.Node);
         app.MapPost(EndedIncarnation.Route, static (EndedIncarnation wanted, EndedIncarnations ends, CancellationToken cancellation) =>

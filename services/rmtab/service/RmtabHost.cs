@@ -51,7 +51,7 @@ public static class RmtabHost
             .OfOneLife(QueueExpiry, static () => { })
             .Bounds(prefetch: RequestsMax, concurrency: RequestsMax)
             .Handler<SyncRmtabHandler, SyncRmtab>());
-        services.AddQuorateFanOut("rmtab.changes", static endpoint => endpoint
+        services.AddQuorateFanOut(QueueNames.Rmtab(settings.Node), static endpoint => endpoint
             .Handler<RmtabChangedHandler, RmtabChanged>()
             .Handler<RequestRmtabHandler, RequestRmtab>());
         services.AddQuorateBus(options, "rmtab", bus);

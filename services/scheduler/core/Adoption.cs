@@ -73,7 +73,7 @@ internal static class Adoption
     {
         ServiceRecord service = draft.Next;
         if (service is not { State: ServiceState.Started, IsFrozen: false, OwedSearch: { } owed } || !report.Finding.IsComplete
-            || service.OwnerIncarnation != report.Incarnation || service.Epoch != report.Finding.Epoch)
+            || service.Owner != report.Node || service.OwnerIncarnation != report.Incarnation || service.Epoch != report.Finding.Epoch)
         {
             return draft.Done($"the finding of {report.Node} shows no second copy; ignored");
         }

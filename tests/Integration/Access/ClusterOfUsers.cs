@@ -175,7 +175,7 @@ internal sealed class ClusterOfUsers : IAsyncDisposable
     private async Task StartRmtabAsync()
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
-        builder.Configuration.AddInMemoryCollection(Settings("rmtab"));
+        builder.Configuration.AddInMemoryCollection(Settings("executor.n1"));
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {
             ["Quorate:Node"] = "n1",

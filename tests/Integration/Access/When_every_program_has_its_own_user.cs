@@ -5,6 +5,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Bus;
+using Quorate.Hosting.Replies;
 using Quorate.Tests.Integration.Engines;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
@@ -60,6 +61,26 @@ public sealed class When_every_program_has_its_own_user(BrokerWithUsers broker)
         Assert.Contains("stays parked", answer, StringComparison.Ordinal);
         await cluster.PostAsync($"/api/queues/{parked.Id}/drop");
         Assert.Equal(ServiceState.Disabled, (await cluster.GetAsync("web")).State);
+    }
+
+    /// <summary>The scheduler's queue has a saga and batches, which a report reaches by other ways than a handler.</summary>
+    [Theory]
+    [InlineData("executor.n2.b")]
+    [InlineData(null)]
+    public async Task A_report_in_the_name_of_another_node_is_parked_for_good(string? user)
+    {
+        await using ClusterOfUsers cluster = await ClusterOfUsers.StartAsync(broker);
+        await using AmqpUser node = await AmqpUser.ConnectAsync(broker.AddressOf("executor.n2.b"));
+        string report = Encoding.UTF8.GetString(ReplyChannel.BodyOf(NodeMessages.Of(typeof(OperationEnded), "n1"), typeof(OperationEnded)));
+
+        Assert.True(await node.MayPublishAsync(Exchange(nameof(OperationEnded)), report, user: user));
+        QueuesView queues = new() { Queues = [], Parked = [] };
+        await Eventually.HoldsAsync("it is parked", async () => (queues = await cluster.QueuesAsync()).Parked.Count > 0);
+
+        ParkedMessageView parked = Assert.Single(queues.Parked);
+        Assert.Contains(user ?? "no user_id", parked.Reason, StringComparison.Ordinal);
+        Assert.Contains("stays parked", await cluster.PostAsync($"/api/queues/{parked.Id}/replay"), StringComparison.Ordinal);
+        await cluster.PostAsync($"/api/queues/{parked.Id}/drop");
     }
 
     /// <summary>The executor asks, the rmtab service tells everybody, and neither is refused anything.</summary>

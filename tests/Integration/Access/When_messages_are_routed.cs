@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Access;
@@ -80,6 +81,54 @@ public sealed class When_messages_are_routed
         Assert.Matches(written, "rmtab.n1");
         Assert.DoesNotMatch(written, "rmtab.n2");
         Assert.DoesNotMatch(written, "rmtab.n10");
-        Assert.Matches(BusPermissions.Of(BusParty.Rmtab, "", null).Write, "executor.n1.0123");
     }
+
+    [Theory]
+    [MemberData(nameof(Messages))]
+    public void A_node_sends_only_the_messages_of_nodes_and_only_in_its_own_name(string name)
+    {
+        Type type = BusTraffic.Messages().Single(each => each.Name == name);
+        object message = NodeMessages.Of(type, "N2.b");
+        bool isFromNodes = BusTraffic.RouteOf(type)?.IsFromNodes == true;
+
+        Assert.Equal(isFromNodes, NodeLogins.FindRefusal("executor.n2.b", message) is null);
+        Assert.Equal(isFromNodes, NodeLogins.FindRefusal("quorate-0123abcd.executor.n2.b", message) is null);
+        Assert.NotNull(NodeLogins.FindRefusal("executor.n2", message));
+        Assert.NotNull(NodeLogins.FindRefusal("quorate-0123abcd.executor.n1", message));
+        Assert.Null(NodeLogins.FindRefusal("executor", message));
+    }
+
+    [Fact]
+    public void A_node_raises_no_message_of_the_cluster_and_reports_no_action_of_another_node()
+    {
+        MessageRaised raised = (MessageRaised)NodeMessages.Of(typeof(MessageRaised), "n1");
+        AgentRun run = (AgentRun)NodeMessages.Of(typeof(AgentRun), "n2");
+
+        Assert.All(
+            new object[]
+            {
+                raised with { Node = null }, raised with { Component = "quorum" }, raised with { Run = run },
+                (NodeInventory)NodeMessages.Of(typeof(NodeInventory), "n1") with { Runs = [run] },
+                (NodeInspected)NodeMessages.Of(typeof(NodeInspected), "n1") with { Runs = [run] },
+            },
+            message => Assert.NotNull(NodeLogins.FindRefusal("executor.n1", message)));
+    }
+
+    [Theory]
+    [InlineData(BusParty.Executor, "NodeHeartbeat ConfigurationPublished OperateService probe.publish MassTransit:ReceiveFault rmtab.n1")]
+    [InlineData(BusParty.Rmtab, "RmtabChanged rmtab.changes.0123 probe.publish executor.n1.0123")]
+    public void During_an_upgrade_a_process_of_the_last_release_may_still_declare_its_exchanges(BusParty party, string exchanges)
+    {
+        BusGrant grant = BusPermissions.Of(party, "", party == BusParty.Executor ? new NodeName("n1") : null, isUpgrading: true);
+
+        Assert.All(exchanges.Split(' '), exchange => Assert.Matches(grant.Configure, exchange));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Each_daemon_can_tell_from_its_permissions_whether_the_upgrade_has_ended(bool isUpgrading) => Assert.All(
+        BusPermissions.Of("", [new("upgrade")], isUpgrading).Union(BusPermissions.Of("", [], isUpgrading))
+            .Where(grant => !ApiRole.OfPeople.Contains(grant.User)),
+        grant => Assert.Equal(isUpgrading, Regex.IsMatch(BusPermissions.UpgradeMark, grant.Configure)));
 }

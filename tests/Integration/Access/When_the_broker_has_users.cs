@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Access;
@@ -15,7 +16,7 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
 {
     private const string VirtualHost = "matrix";
 
-    public static TheoryData<string> Users => ["quorum", "scheduler", "executor.n1", "rmtab", "operator", "responder", "observer"];
+    public static TheoryData<string> Users => ["quorum", "scheduler", "executor.n1", "operator", "responder", "observer"];
 
     [Fact]
     public void Both_ways_of_importing_end_well_and_tell_no_password()
@@ -35,7 +36,7 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
         string[] files = [.. Directory.GetFiles(broker.Secrets).Order(StringComparer.Ordinal)];
 
         Assert.Equal(
-            ["executor.n1", "executor.n2.b", "observer", "operator", "quorum", "responder", "rmtab", "scheduler"],
+            ["executor.n1", "executor.n2.b", "observer", "operator", "quorum", "responder", "scheduler"],
             files.Select(file => Path.GetFileName(file)));
         Assert.All(files, file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, new FileInfo(file).UnixFileMode));
         Assert.All(Passwords(), password => Assert.Equal(43, password.Length));
@@ -50,7 +51,8 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
         List<string> different = [];
         foreach (BusRoute route in BusTraffic.Routes)
         {
-            if (await party.MayPublishAsync(BrokerWithUsers.Prefix + route.Message) != (!route.IsSent && route.Senders.Contains(PartyOf(user))))
+            if (await party.MayPublishAsync(BrokerWithUsers.Prefix + route.Message)
+                != (!route.IsSent && route.Senders.Overlaps(PartiesOf(user))))
             {
                 different.Add(route.Message);
             }
@@ -68,7 +70,8 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
         List<string> different = [];
         foreach (BusRoute route in BusTraffic.Routes)
         {
-            if (await party.MaySubscribeAsync(BrokerWithUsers.Prefix + route.Message, queue) != (route.Receivers.Contains(PartyOf(user)) && !IsAnswer(route)))
+            if (await party.MaySubscribeAsync(BrokerWithUsers.Prefix + route.Message, queue)
+                != (route.Receivers.Overlaps(PartiesOf(user)) && !IsAnswer(route)))
             {
                 different.Add(route.Message);
             }
@@ -130,6 +133,37 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
             select $"{user.GetProperty("name")} {limits.GetProperty("max-connections")} {limits.GetProperty("max-channels")}");
     }
 
+    [Fact]
+    public async Task A_node_deletes_no_exchange_of_a_message_and_none_that_it_sends_notices_to()
+    {
+        await using AmqpUser node = await AmqpUser.ConnectAsync(broker.AddressOf("executor.n1", VirtualHost));
+
+        await Assert.AllAsync(
+            BusTraffic.Routes.Select(route => route.Message).Append("executor.n2.b.0123-clones"),
+            async name => Assert.False(await node.MayAsync(channel => channel.ExchangeDeleteAsync(BrokerWithUsers.Prefix + name))));
+    }
+
+    [Fact]
+    public async Task The_shared_user_of_rmtab_keeps_its_permissions_until_its_file_is_deleted()
+    {
+        string secrets = Directory.CreateDirectory(Path.Combine(broker.Root, "upgraded")).FullName;
+        await File.WriteAllTextAsync($"{secrets}/rmtab", "amqp://rmtab:old@localhost/\n");
+
+        string before = await WritableAsync();
+        File.Delete($"{secrets}/rmtab");
+
+        Assert.Matches(before, "executor.n1.0123");
+        Assert.Equal("^$", await WritableAsync());
+        Assert.False(File.Exists($"{secrets}/rmtab"));
+
+        async Task<string> WritableAsync()
+        {
+            CommandEnd end = await CommandProcess.RunAsync(
+                new Dictionary<string, string>(), "broker", "users", "--secrets", secrets, "--print");
+            return $"{JsonNode.Parse(end.Output)?["permissions"]?.AsArray().Single(each => $"{each?["user"]}" == "rmtab")?["write"]}";
+        }
+    }
+
     /// <summary>It goes to the queue that a person named, and has no exchange of its own.</summary>
     private static bool IsAnswer(BusRoute route) => route.IsSent && route.Receivers.Contains(BusParty.Operator);
 
@@ -142,7 +176,13 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
     [InlineData("executor.n1", "executor.n2.b.0123456789abcdef0123456789abcdef")]
     [InlineData("executor.n1", "scheduler.v1")]
     [InlineData("quorum", "scheduler.v1_error")]
-    [InlineData("rmtab", "quorum.v1")]
+    [InlineData("executor.n1", "quorum.v1")]
+    [InlineData("executor.n1", "rmtab.n2.b")]
+    [InlineData("executor.n1", "rmtab.n1.b")]
+    [InlineData("executor.n1", "probe.publish")]
+    [InlineData("executor.n1", "probe.n2.b.publish")]
+    [InlineData("executor.n1", "probe.0123456789abcdef0123456789abcdef")]
+    [InlineData("executor.n1", "MassTransit:Fault")]
     public async Task The_queue_of_another_is_neither_read_nor_made_nor_written(string user, string queue)
     {
         await using AmqpUser party = await AmqpUser.ConnectAsync(broker.AddressOf(user, VirtualHost));
@@ -184,16 +224,16 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
     [Fact]
     public async Task A_password_is_replaced_when_that_is_asked_for_and_the_old_one_counts_no_more()
     {
-        string before = broker.AddressOf("rmtab", VirtualHost);
+        string before = broker.AddressOf("executor.n2.b", VirtualHost);
         string other = broker.AddressOf("quorum", VirtualHost);
 
-        CommandEnd end = await broker.UsersAsync(VirtualHost, "--management", broker.Management, "--rotate", "rmtab");
+        CommandEnd end = await broker.UsersAsync(VirtualHost, "--management", broker.Management, "--rotate", "executor.n2.b");
 
         Assert.True(end.Code == 0, end.Error);
         Assert.Contains("(rotated)", end.Output, StringComparison.Ordinal);
-        Assert.NotEqual(before, broker.AddressOf("rmtab", VirtualHost));
+        Assert.NotEqual(before, broker.AddressOf("executor.n2.b", VirtualHost));
         Assert.Equal(other, broker.AddressOf("quorum", VirtualHost));
-        await (await AmqpUser.ConnectAsync(broker.AddressOf("rmtab", VirtualHost))).DisposeAsync();
+        await (await AmqpUser.ConnectAsync(broker.AddressOf("executor.n2.b", VirtualHost))).DisposeAsync();
         await Assert.ThrowsAnyAsync<Exception>(() => AmqpUser.ConnectAsync(before));
     }
 
@@ -221,6 +261,9 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
     }
 
     private static BusParty PartyOf(string user) => Enum.Parse<BusParty>(user.Split('.')[0], ignoreCase: true);
+
+    private static BusParty[] PartiesOf(string user) =>
+        PartyOf(user) == BusParty.Executor ? [BusParty.Executor, BusParty.Rmtab] : [PartyOf(user)];
 
     private string[] Passwords() => [.. Directory.GetFiles(broker.Secrets).Select(file => new Uri(File.ReadAllText(file).Trim()).UserInfo.Split(':')[1])];
 }

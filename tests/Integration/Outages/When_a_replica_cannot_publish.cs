@@ -92,7 +92,8 @@ public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassF
         await using IChannel channel = await connection.CreateChannelAsync();
         await bus.StartAsync();
         string queue = await channel.QueueDeclareAsync();
-        await channel.QueueBindAsync(queue, _prefix + BusSupervisor.PublishProbe, "");
+        string exchange = BusProbe.PublishExchange(bus.Options);
+        await channel.QueueBindAsync(queue, _prefix + exchange, "");
         Guid id = Guid.NewGuid();
 
         wire.Stall();
@@ -104,7 +105,7 @@ public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassF
         Assert.Equal(1u, await channel.MessageCountAsync(queue));
 
         Task<bool> SendAsync(double seconds) => bus.DeliverAsync(
-            new BusPing { Sequence = 1 }, typeof(BusPing), id, BusSupervisor.PublishProbe, TimeSpan.FromSeconds(seconds), default);
+            new BusPing { Sequence = 1 }, typeof(BusPing), id, exchange, TimeSpan.FromSeconds(seconds), default);
     }
 
     [Fact]

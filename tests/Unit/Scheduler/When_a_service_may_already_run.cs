@@ -306,4 +306,14 @@ public sealed class When_a_service_may_already_run
         Assert.Equal(["a"], reported.Searched());
         Assert.Equal(runsOnOwner ? "c" : "", string.Concat(checkedOwner.Strays()));
     }
+
+    [Fact]
+    public void Another_node_cannot_respond_with_the_incarnation_of_the_owner()
+    {
+        Cluster cluster = Of(Guest).Running("vm:g", "a");
+        cluster.Reports("vm:g", "c");
+        CopyFinding finding = Whole with { IsJournaled = true, Epoch = cluster["vm:g"].Epoch };
+
+        Assert.Empty(cluster.Decide("vm:g", new ServiceEvent.CopySearched(new("b"), Cluster.Life("a"), finding)).Strays());
+    }
 }

@@ -52,7 +52,12 @@ internal static class BrokerCommand
             nodes = [.. configuration.Nodes.Select(node => node.Name)];
         }
 
-        IReadOnlyList<BusGrant> permissions = BusPermissions.Of(parsed.GetValue(options.Prefix) ?? "", nodes);
+        // Only 0.5.0 wrote the file of this user.
+        string former = BusPermissions.NameOf(BusParty.Rmtab, null);
+        string formerFile = Path.Combine(parsed.GetRequiredValue(options.Secrets), former);
+        bool isUpgrading = File.Exists(formerFile);
+        BusGrant[] permissions = [.. BusPermissions.Of(parsed.GetValue(options.Prefix) ?? "", nodes, isUpgrading)
+            .Where(grant => isUpgrading || grant.User != former)];
         string[] rotated = parsed.GetValue(options.Rotate) ?? [];
         if (rotated.Except(permissions.Select(permission => permission.User)).FirstOrDefault() is { } unknown)
         {
@@ -67,9 +72,17 @@ internal static class BrokerCommand
         {
             BrokerSecrets secrets = new(parsed.GetRequiredValue(options.Secrets), broker);
             BrokerUser[] users = [.. permissions.Select(permission => secrets.Keep(permission, rotated.Contains(permission.User)))];
-            byte[] definitions = BrokerDefinitions.Of(users, VirtualHostOf(broker), parsed.GetValue(options.Prefix) ?? "");
+            BrokerUser[] revoked = isUpgrading ? [] : [new(BusGrant.Nothing(former), AccessToken.NewSecret(), "", "")];
+            byte[] definitions = BrokerDefinitions.Of([.. users, .. revoked], VirtualHostOf(broker), parsed.GetValue(options.Prefix) ?? "");
             await DeliverAsync(parsed, options, definitions, cancellation);
             await TellAsync(users, asJson, parsed.GetValue(options.Print) ? Console.Error : Console.Out);
+            if (isUpgrading)
+            {
+                Console.Error.WriteLine(
+                    "quorate: these permissions admit nodes of 0.5.0, so a node can speak for another. "
+                    + $"When all nodes are upgraded, delete {formerFile} and repeat this command.");
+            }
+
             return ExitCode.Done;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

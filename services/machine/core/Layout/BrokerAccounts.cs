@@ -20,6 +20,10 @@ internal static class BrokerAccounts
         return url.Uri.AbsoluteUri;
     }
 
+    /// <summary>Rmtab uses its node's login once no broker can have the permissions of 0.5.0. It rereads the file to reconnect.</summary>
+    public static string RmtabUrl(ClusterRecord cluster, string node) =>
+        Url(cluster, cluster.Identities == IdentityStep.None ? BusParty.Rmtab : BusParty.Executor, node);
+
     /// <summary>The value of <c>Quorate:BusNodes</c>. It selects the queue type, so it is set from the start if brokers may join.</summary>
     public static string OtherBrokers(ClusterRecord cluster, string node) => cluster.Broker is not null || cluster.ServersWanted == 1
         ? cluster.BrokerNodes ?? ""
@@ -49,7 +53,9 @@ internal static class BrokerAccounts
     // Users are global in a broker. On an existing one, a prefix unique to this installation keeps an import from replacing any.
     public static BusGrant Grant(ClusterRecord cluster, BusParty party, string node)
     {
-        BusGrant grant = BusPermissions.Of(party, "", party == BusParty.Executor ? new NodeName(node) : null);
+        BusGrant grant = BusPermissions.Of(
+            party, "", party == BusParty.Executor ? new NodeName(node) : null, isUpgrading: cluster.Identities != IdentityStep.Enforced);
+        grant = party == BusParty.Executor && node == cluster.Witness ? BusGrant.Nothing(grant.User) : grant;
         string prefix = Secrets.Derive(cluster.FirstAuthority ?? cluster.Authority, "user prefix")[..PrefixDigits];
         return cluster.Broker is null ? grant : grant with { User = $"quorate-{prefix}.{grant.User}" };
     }

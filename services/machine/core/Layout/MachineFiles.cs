@@ -83,7 +83,7 @@ internal static class MachineFiles
         Secret("token", member.NodeToken(), "root"),
         .. WitnessToken(cluster, member, "witness-token", "root"),
         Secret("executor", BrokerAccounts.Url(cluster, BusParty.Executor, member.Name), "root"),
-        Secret("rmtab", BrokerAccounts.Url(cluster, BusParty.Rmtab, member.Name), "root"),
+        Secret("rmtab", BrokerAccounts.RmtabUrl(cluster, member.Name), "root"),
         NodeDropIn(cluster, member.Name),
         DropIn(cluster, member.Name, "rmtab"),
     ];
@@ -119,6 +119,7 @@ internal static class MachineFiles
         .. cluster.OnlyVotes(machine.Node) ? None : [Secret("quorum-token", cluster.Get(machine.Node).NodeToken(), "quorate")],
         Replica(cluster, machine.Node, "quorum", machine.HttpsUrls(Ports.Quorum), Ports.QuorumLocal,
         [
+            "Quorate__AcceptsSharedNodeToken=false",
             .. cluster.OnlyVotes(machine.Node)
                 ? [$"Quorate__QuorumUrls={QuorumUrls(cluster, machine.Node)}", "Quorate__DatabaseFile=", "Quorate__ConfigurationFile="]
                 : ReplicaAccess(cluster, machine.Node),

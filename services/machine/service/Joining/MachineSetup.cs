@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Machine.Service.Brokers;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Broker;
 
@@ -29,6 +30,11 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
         {
             await steps.RunAsync($"start any stopped units; {role.Node} is already set up", StartAllAsync);
             return;
+        }
+
+        if (!steps.IsDryRun)
+        {
+            PermissionWatch.Note(machine.Cluster, machine);
         }
 
         if (!steps.IsDryRun && isJoining && (role.IsServer || role.IsWitness))

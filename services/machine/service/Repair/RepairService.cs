@@ -74,6 +74,7 @@ internal static class RepairService
             Loops.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
             Loops.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
             Loops.RepeatAsync(new PasswordWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
+            Loops.RepeatAsync(() => PermissionWatch.CheckAsync(machine), MachineInterval, machine, isLong: true),
             Loops.RepeatAsync(definitions.CheckAsync, CheckInterval, machine, isLong: true),
             Loops.RepeatAsync(() => Task.Run(flushes.CheckAsync), FlushHistory.Interval, machine, isLong: true),
             Loops.RepeatAsync(layout.CheckAsync, CheckInterval, machine),

@@ -72,7 +72,8 @@ internal static class SuccessorGate
 
     private static OperationEnded? StopResultIn(ServiceRecord record, ServiceEvent? cause) =>
         cause is ServiceEvent.OperationEnded { Report: { Action: NodeAction.Stop } result } && result.Epoch == record.PendingEpoch
-        && record.Pending is { Action: NodeAction.Stop } stop && stop.Incarnation == result.Incarnation ? result : null;
+        && record.Pending is { Action: NodeAction.Stop } stop && (stop.Node, stop.Incarnation) == (result.Node, result.Incarnation)
+            ? result : null;
 
     /// <summary>Only a command and the result of a stop need care. Plans, deadlines and inventories come again.</summary>
     private static Decision Postpone(Draft draft, Successor successor, ServiceEvent? cause)

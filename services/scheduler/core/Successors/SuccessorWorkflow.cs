@@ -85,7 +85,8 @@ internal static class SuccessorWorkflow
     /// <remarks>A successor starts only on a renewal that follows the end of the owner, and this one will get none.</remarks>
     public static void NoteInventory(Draft draft, ServiceEvent.InventoryReported report)
     {
-        if (draft.Next is { Successor: { TakenAt: null } successor } service && service.OwnerIncarnation == report.Incarnation
+        if (draft.Next is { Successor: { TakenAt: null } successor } service
+            && service.Owner == report.Node && service.OwnerIncarnation == report.Incarnation
             && draft.Situation.Membership.Find(successor.Node) is { } member && member.Incarnation == successor.Incarnation
             && report.Generation >= member.UnrenewableSince)
         {

@@ -20,9 +20,10 @@ internal static class BrokerUsers
         }
     }
 
-    public static async Task DeleteAsync(ClusterRecord cluster, string node, LocalMachine machine)
+    /// <summary>Also closes the user's connections.</summary>
+    public static async Task DeleteAsync(ClusterRecord cluster, string node, LocalMachine machine, BusParty party = BusParty.Executor)
     {
-        string user = BrokerAccounts.Grant(cluster, BusParty.Executor, node).User;
+        string user = BrokerAccounts.Grant(cluster, party, node).User;
         if (cluster.Broker is null)
         {
             await new RabbitCluster(machine).DeleteUserAsync(user);

@@ -60,7 +60,7 @@ public sealed class When_machines_join
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void The_replica_of_a_witness_loses_the_database_and_etcd_when_every_machine_is_upgraded(bool isUpgraded)
+    public void The_replica_of_a_witness_loses_the_database_when_every_machine_is_upgraded(bool isUpgraded)
     {
         ClusterRecord cluster = Cluster("a", "b").Admit("w", SecretOf("w"), "a", isWitness: true)
             with { Identities = isUpgraded ? IdentityStep.Enforced : IdentityStep.Offered };
@@ -69,9 +69,10 @@ public sealed class When_machines_join
 
         string settings = files.Single(file => file.Path == MachineFiles.DropInOf("quorum")).Text;
         Assert.All(
-            [DatabaseAccess.Password(cluster, DatabaseAccess.Writer), "Quorate__EtcdUrls", "quorum-token"],
+            [DatabaseAccess.Password(cluster, DatabaseAccess.Writer), "quorum-token"],
             text => Assert.Equal(!isUpgraded, files.Any(file => file.Text.Contains(text, StringComparison.Ordinal))));
         Assert.Equal(isUpgraded, settings.Contains("Quorate__DatabaseFile=\n", StringComparison.Ordinal));
+        Assert.DoesNotContain("Quorate__EtcdUrls", settings, StringComparison.Ordinal);
     }
 
     [Fact]

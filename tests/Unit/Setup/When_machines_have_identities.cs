@@ -77,7 +77,7 @@ public sealed class When_machines_have_identities
     /// <summary>A new request is a server's alone until it is listed.</summary>
     [Theory]
     [InlineData("n", "confirm-identity confirm-rotation edit-entry fetch leave")]
-    [InlineData("w", "check-address confirm-identity confirm-rotation fetch issue leave")]
+    [InlineData("w", "apply-layout check-address confirm-identity confirm-rotation fetch issue leave restart restart-replicas")]
     public void A_machine_may_ask_a_server_only_about_itself(string sender, string expected) => Assert.Equal(
         expected.Split(' '),
         typeof(SetupRequest).GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => $"{field.GetValue(null)}").Order()

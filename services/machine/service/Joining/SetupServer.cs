@@ -39,7 +39,8 @@ internal static class SetupServer
                     request.Edit == EntryEdit.None && !cluster.OnlyVotes(request.Node),
                 SetupRequest.EditEntry => cluster.IsServer(self),
                 SetupRequest.Issue => request.Node == cluster.Witness,
-                SetupRequest.CheckAddress => cluster.RunsReplica(request.Node),
+                SetupRequest.CheckAddress or SetupRequest.ApplyLayout or SetupRequest.Restart or SetupRequest.RestartReplicas =>
+                    cluster.RunsReplica(request.Node),
                 _ => cluster.IsServer(request.Node),
             };
         if (!isAllowed)
@@ -135,6 +136,10 @@ internal static class SetupServer
         SetupRequest.ConfirmRotation => machine.Peers.ChangeAsync(newest => SecretRotation.Confirm(newest, request.Node, request.Step)),
         SetupRequest.ConfirmIdentity =>
             IdentityChange.AdvanceAsync(request.Identities == IdentityStep.Offered ? request.Node : null, machine),
+
+        // The witness's join changes the layout. It can cause only the restart that this needs.
+        SetupRequest.Restart or SetupRequest.RestartReplicas
+            when request.Node == machine.Cluster.Witness && !machine.Host.Exists(Daemons.OutdatedFile) => Task.CompletedTask,
         SetupRequest.Restart => Daemons.RestartAsync(machine),
         SetupRequest.RestartReplicas => Daemons.RestartReplicasAsync(machine),
         _ => throw new SetupException("this server does not support the request; upgrade it"),

@@ -10,8 +10,8 @@ internal sealed class QueryLanes(TimeProvider time)
     public const int RunningMax = 4;
     public const int WaitingMax = 2_000;
 
-    /// <summary>A longer query does not wait. A real one is far shorter.</summary>
-    public const int WaitingBytesMax = 16 * 1024;
+    /// <summary>Of all queries that wait in one lane.</summary>
+    public const int WaitingBytesMax = 32 * 1024 * 1024;
 
     public static readonly TimeSpan WaitMax = Bus.RabbitMqHost.HintAgeMax;
 
@@ -28,7 +28,7 @@ internal sealed class QueryLanes(TimeProvider time)
     public async Task RunAsync(string? user, long bytes, Func<CancellationToken, Task> respond, CancellationToken cancellation)
     {
         long began = time.GetTimestamp();
-        if (Enter(user ?? "", bytes, new(began, respond)) is not { } lane)
+        if (Enter(user ?? "", new(began, bytes, respond)) is not { } lane)
         {
             return;
         }
@@ -52,7 +52,7 @@ internal sealed class QueryLanes(TimeProvider time)
     }
 
     /// <summary>Null if the lane is busy.</summary>
-    private Lane? Enter(string user, long bytes, Query query)
+    private Lane? Enter(string user, Query query)
     {
         lock (_gate)
         {
@@ -63,16 +63,7 @@ internal sealed class QueryLanes(TimeProvider time)
                 return lane;
             }
 
-            if (bytes <= WaitingBytesMax)
-            {
-                lane.Waiting.Enqueue(query);
-            }
-
-            if (lane.Waiting.Count > WaitingMax)
-            {
-                lane.Waiting.Dequeue();
-            }
-
+            lane.Add(query);
             return null;
         }
     }
@@ -81,7 +72,7 @@ internal sealed class QueryLanes(TimeProvider time)
     {
         lock (_gate)
         {
-            while (goesOn && lane.Waiting.TryDequeue(out Query? query))
+            while (goesOn && lane.Take() is { } query)
             {
                 if (time.GetElapsedTime(query.ArrivedAt) < WaitMax)
                 {
@@ -94,12 +85,30 @@ internal sealed class QueryLanes(TimeProvider time)
         }
     }
 
-    private sealed record Query(long ArrivedAt, Func<CancellationToken, Task> Respond);
+    private sealed record Query(long ArrivedAt, long Bytes, Func<CancellationToken, Task> Respond);
 
     private sealed class Lane
     {
+        private readonly Queue<Query> _waiting = new();
+        private long _bytes;
+
         public int Running { get; set; }
 
-        public Queue<Query> Waiting { get; } = new();
+        public void Add(Query query)
+        {
+            _waiting.Enqueue(query);
+            _bytes += query.Bytes;
+            while (_waiting.Count > WaitingMax || _bytes > WaitingBytesMax)
+            {
+                Take();
+            }
+        }
+
+        /// <summary>The oldest query; null if none waits.</summary>
+        public Query? Take()
+        {
+            _bytes -= _waiting.TryDequeue(out Query? oldest) ? oldest.Bytes : 0;
+            return oldest;
+        }
     }
 }

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Tests.EndToEnd.Outages;
@@ -13,18 +15,25 @@ public class SharedLab : IAsyncLifetime
     /// <summary>An executor or a scheduler that crashed comes back within it on a busy machine too.</summary>
     public const int TtlMilliseconds = 8000;
 
+    /// <summary>Opens the metrics of the nodes.</summary>
+    public const string MetricsToken = "scrape";
+
     private static readonly TimeSpan RestTimeout = TimeSpan.FromSeconds(120);
+
+    private readonly string _tokensFile = Path.GetTempFileName();
 
     private Lab? _lab;
 
     public Lab Lab => _lab ?? throw new InvalidOperationException("the lab is not up");
 
     /// <inheritdoc/>
-    public Task InitializeAsync() => Task.CompletedTask;
+    public Task InitializeAsync() => File.WriteAllTextAsync(
+        _tokensFile, $"metrics test {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(MetricsToken)))}\n");
 
     /// <inheritdoc/>
     public async Task DisposeAsync()
     {
+        File.Delete(_tokensFile);
         if (_lab is not null)
         {
             await _lab.DisposeAsync();
@@ -66,7 +75,7 @@ public class SharedLab : IAsyncLifetime
         new Dictionary<string, string?>(Observer.OwnEngines)
         {
             // An executor serves HTTP where it is told to; which port it was given, its log says.
-            ["QUORATE_LAB_SET_NODE"] = "Quorate__Urls=http://0.0.0.0:0",
+            ["QUORATE_LAB_SET_NODE"] = $"Quorate__Urls=http://0.0.0.0:0 Quorate__TokensFile={_tokensFile}",
         },
         TtlMilliseconds,
         "--network");

@@ -53,7 +53,7 @@ public sealed partial class When_the_processes_are_scraped(When_the_processes_ar
 
         private async Task<ScrapedPage> ScrapeAsync(string process)
         {
-            using HttpClient client = new();
+            using HttpClient client = new() { DefaultRequestHeaders = { Authorization = new("Bearer", SharedLab.MetricsToken) } };
             string address = Lab.AddressOf(process);
             long began = Stopwatch.GetTimestamp();
             using HttpResponseMessage response = await client.GetAsync(new Uri($"{address}/metrics"));

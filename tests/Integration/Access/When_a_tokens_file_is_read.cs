@@ -25,7 +25,7 @@ public sealed class When_a_tokens_file_is_read : IDisposable
     }
 
     [Theory]
-    [InlineData("king oncall HASH", "line 1: the first word is the role, one of observer, responder, operator, node, metrics")]
+    [InlineData("king oncall HASH", "line 1: the first word is the role, one of observer, responder, operator, node, machine, metrics")]
     [InlineData("operator oncall", "line 1: expected three words")]
     [InlineData("operator a/b HASH", "line 1: the second word is a name")]
     [InlineData("operator oncall the-token-of-oncall", "line 1: the third word is the SHA-256")]

@@ -32,11 +32,20 @@ public sealed class When_one_user_floods_the_queries
     public async Task It_gets_responses_to_its_newest_queries()
     {
         await Task.WhenAll(Enumerable.Range(0, QueryLanes.WaitingMax + 1).Select(number => AskAsync("observer", number)));
-        await AskAsync("observer", -1, QueryLanes.WaitingBytesMax + 1);
 
         await ReleaseAsync();
 
         Assert.Equal(Enumerable.Range(1, QueryLanes.WaitingMax), _answered.Order());
+    }
+
+    [Fact]
+    public async Task Long_queries_wait_too_until_their_lane_is_full()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(number => AskAsync("observer", number, QueryLanes.WaitingBytesMax / 2)));
+
+        await ReleaseAsync();
+
+        Assert.Equal([1, 2], _answered.Order());
     }
 
     [Fact]

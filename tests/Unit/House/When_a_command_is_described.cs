@@ -22,8 +22,8 @@ public sealed class When_a_command_is_described
         # Commands for programs
 
         This generated page shows each command on the command line, over [HTTP and AMQP](automation.md), and in the
-        [.NET client](dotnet-client.md). A heading is the command's name in the history. Every command needs the role `operator`, and every
-        message needs a `requestId`. [asyncapi.yaml](asyncapi.yaml) explains the fields, including the optional ones.
+        [.NET client](dotnet-client.md). A heading is the command's name in the history. Every command needs a [role](security.md#roles) that
+        permits it, and every message a `requestId`. [asyncapi.yaml](asyncapi.yaml) explains the fields, including the optional ones.
         """;
 
     private static readonly ServiceStateMachine Machine = new();

@@ -45,7 +45,7 @@ internal static class SetupServer
             };
         if (!isAllowed)
         {
-            throw new SetupException("the sender is not authorized. If it joined recently, run on this server: quorate node refresh");
+            throw new SetupException($"the sender is not authorized. If it joined recently, run on {self}: quorate node refresh");
         }
     }
 

@@ -91,6 +91,7 @@ internal sealed class LayoutWatch(LocalMachine machine)
         string parts = hasEtcd ? "quorum replica" : hasReplica ? "etcd member" : "etcd member and the quorum replica";
         return hasEtcd && hasReplica ? null : new(
             WitnessKind, ServerProblem.Down, $"{machine.Node} cannot use the {parts} of the witness {witness}",
-            "Check that machine, and run there: systemctl status quorate-etcd quorate-quorum");
+            machine.State.Layout == machine.Layout.Key ? "Check that machine, and run there: systemctl status quorate-etcd quorate-quorum"
+                : $"Its join is unfinished. Unless that is still running, repeat on {witness}: quorate join --witness TOKEN");
     }
 }

@@ -41,11 +41,11 @@ def upgrade(scene: Scene, package: Path, with_debian: bool) -> None:
         judge.expect_redundancy()
     for server in scene.testbed.servers:
         isolation.check_accounts(server)
-    identities.check_limited(scene)
     judge.expect_recovery()
     if with_debian:
         _upgrade_debian(scene)
     _check_history(judge, history)
+    identities.check_limited(scene)  # edits the configuration, and so follows the comparison
     faults.power_loss(Scene(scene.testbed, judge, scene.random, judge.redundancy.roles(), None), "primary")
 
 

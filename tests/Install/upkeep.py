@@ -14,7 +14,7 @@ from shell import Failure
 
 BACKUP = f"{SHARED_MOUNT}/cluster.backup"
 CURL = "curl --silent --fail --cacert /etc/quorate/trust/ca.pem"
-PSQL = "psql --no-password --host $HOSTNAME --port 5442 quorate --command '' --username"
+PSQL = "psql --no-password --host $HOSTNAME --port 5442 --command '' --username"
 CRASHED = "its recovery policy has disabled it"
 PLANTED = "planted-Tr0ub4dor"
 # Each runs in a copy of /etc/quorate.
@@ -24,9 +24,9 @@ LOGINS = {
     "authority": "curl --silent --fail --cacert trust/ca.pem https://$HOSTNAME:8080/health/live",
     "etcd": f"{CURL} --cert etcd/server.pem https://$HOSTNAME:2389/version",
     "Patroni": f"{CURL} --cert postgresql/server.pem --request POST https://$HOSTNAME:8018/reload",
-    "writer": rf"PGPASSWORD=$(grep -oP 'Password=\K\w+' secrets/database) {PSQL} quorate_writer",
-    **{user: rf"PGPASSWORD=$(grep -oP '{user}, password: .\K\w+' postgresql/patroni.yaml) {PSQL} {user}"
-       for user in ("postgres", "replicator")},
+    "writer": rf"PGPASSWORD=$(grep -oP 'Password=\K\w+' secrets/database) {PSQL} quorate_writer quorate",
+    **{user: rf"PGPASSWORD=$(grep -oP '{user}, password: .\K\w+' postgresql/patroni.yaml) {PSQL} {user} {target}"
+       for user, target in (("postgres", "postgres"), ("replicator", "replication=true"))},
     **{f"broker user {user}": rf"quorate-rabbitmqctl authenticate_user -- $(grep -oP '//\K[^@]+' secrets/{user} | tr : ' ')"
        for user in ("operator", "executor", "rmtab")},
 }

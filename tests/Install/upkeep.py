@@ -14,7 +14,7 @@ from shell import Failure
 
 BACKUP = f"{SHARED_MOUNT}/cluster.backup"
 CURL = "curl --silent --fail --cacert /etc/quorate/trust/ca.pem"
-PSQL = "psql --no-password --host $HOSTNAME --port 5442 --command '' --username"
+PSQL = "psql --no-password --host $HOSTNAME --port 5442 --file /dev/null --username"
 CRASHED = "its recovery policy has disabled it"
 PLANTED = "planted-Tr0ub4dor"
 # Each runs in a copy of /etc/quorate.

@@ -162,6 +162,9 @@ internal static partial class Log
     [LoggerMessage(EventId = 1533, Level = LogLevel.Information, Message = "{Method} {Path} requested by {Name}")]
     public static partial void AskedFor(this ILogger logger, string method, PathString path, string name);
 
+    [LoggerMessage(EventId = 1534, Level = LogLevel.Warning, Message = "{Method} {Path} was not permitted to {Name}")]
+    public static partial void NotPermitted(this ILogger logger, string method, PathString path, string name);
+
     [LoggerMessage(EventId = 1560, Level = LogLevel.Information, Message = "Connected to the broker {Host}:{Port}")]
     public static partial void BrokerConnected(this ILogger logger, string host, int port);
 

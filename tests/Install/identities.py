@@ -3,6 +3,7 @@
 import json
 import re
 
+from engines import LOCAL_PSQL
 from installation import operate
 from judge import Judge
 from machine import Machine
@@ -19,6 +20,8 @@ SERVER_SECRETS = r"""cd /etc/quorate
     cat token.operator secrets/token; grep --only-matching --no-filename -P '(Password=|password: .|//[^:]+:)\K\w{40,}' \
         secrets/{database,executor,operator,observer,quorum,scheduler} postgresql/patroni.yaml"""
 USER_SECONDS_MAX = 120
+IGNORED_SECONDS_MAX = 90
+EDIT_PATRONI = "patronictl --config-file /etc/quorate/postgresql/patroni.yaml edit-config --force"
 REMEDY = "Run the command on a server"
 
 
@@ -46,6 +49,9 @@ def witness_files(scene: Scene) -> None:
 
     scene.judge.expect("no broker has a user for the witness", user, USER_SECONDS_MAX, poll=5)
     server.run("quorate device remove planted")
+    server.run(f"{EDIT_PATRONI} --pg 'archive_command=/bin/true %p'")
+    scene.judge.expect_text(server, "quorate doctor", "ignores postgresql.parameters.archive_command", seconds=IGNORED_SECONDS_MAX)
+    server.run(f"{EDIT_PATRONI} --pg archive_command=null")
 
 
 def plain_node(judge: Judge) -> None:
@@ -68,11 +74,18 @@ def plain_node(judge: Judge) -> None:
     judge.expect_service()
 
 
+def set_patroni_parameter(scene: Scene) -> None:
+    """An operator's setting from before the upgrade, which a witness may not change afterwards."""
+    scene.testbed.servers[0].run(f"{EDIT_PATRONI} --pg log_min_duration_statement=50s")
+
+
 def check_limited(scene: Scene) -> None:
     """After an upgrade, every server has ended the credentials of the previous release."""
     for server in scene.testbed.servers:
         if server.run("jq .identities /etc/quorate/setup/cluster.json").strip() != "2":
             scene.judge.report(f"{server.name} still accepts the credentials of the previous release")
+        if server.run(f"{LOCAL_PSQL} --command 'SHOW log_min_duration_statement'").strip() != "50s":
+            scene.judge.report(f"{server.name} has lost an operator's setting of Patroni")
     if scene.layout.witnesses:
         scene.judge.expect_text(scene.testbed.servers[0], "quorate doctor", "quorate rotate")
         witness_files(scene)

@@ -186,7 +186,9 @@ def _form_with_mistakes(alpha: Console, beta: Console, gamma: Console) -> None:
     beta.check("the API requires a token", f"{CURL} -o /dev/null -w '%{{http_code}}' https://alpha:8080/api/cluster | grep -x 401")
     beta.refuses("runuser -u nobody quorate status", "token.operator")
     beta.check("no file with a secret is readable by group or others", """! find /etc/quorate -type f -perm /077 |
-        grep -vE '/(api|ca.pem|environment|bootstrap|rabbitmq.conf|(distribution|advanced).config)$'""")
+        grep -vE -e '/(api|environment|bootstrap|rabbitmq.conf|(distribution|advanced).config|connections|address|members.json)$' \
+          -e '/(ca|clients|peers).pem$' -e '/setup/(arrivals/.*|broker-limited)$'""")
+    beta.check("no public copy of the authority has a key", "! grep PRIVATE /etc/quorate/*/{ca,clients,peers}.pem 2>/dev/null | grep .")
 
 
 def _check_units(alpha: Console) -> None:

@@ -31,6 +31,7 @@ FULL_UPGRADE = "full-upgrade --no-install-recommends"
 
 def upgrade(scene: Scene, package: Path, with_debian: bool) -> None:
     judge = scene.judge
+    identities.set_patroni_parameter(scene)
     judge.hold(HISTORY_SECONDS)
     history = {path: judge.api.get(path) for path in HISTORY}
     path = share(package)
@@ -133,8 +134,17 @@ def _check_history(judge: Judge, history: dict[str, list[dict[str, object]]]) ->
             raise Failure(f"{path} was empty before the upgrade")
         if path.startswith("/api/events"):
             rows, current = rows[1:], judge.api.get(f"/api/events?after={rows[0]['id']}&last={len(rows)}")
+            rows = [_without_digest(row) for row in rows]
         else:
             current = judge.api.get(f"{path}?last=1000")
         if missing := [row for row in rows if not any(row.items() <= other.items() for other in current)]:
             judge.report(f"lost history: {path} lacks {len(missing)} of {len(rows)} rows, such as {missing[0]}")
     say(f"compared {sum(map(len, history.values()))} rows of history")
+
+
+def _without_digest(event: dict[str, object]) -> dict[str, object]:
+    """A membership no longer shows the digest of the configuration, against which a reader could test guesses of a password."""
+    details = event.get("details")
+    if event["kind"] != "membership" or not isinstance(details, dict):
+        return event
+    return event | {"details": details | {"configurationDigest": ""}}

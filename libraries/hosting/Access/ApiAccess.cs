@@ -63,8 +63,18 @@ public sealed class ApiAccess
             app.Use(CrossSiteRequests.RefuseAsync);
         }
         app.UseAuthentication();
-        app.UseAuthorization();
         ILogger logger = app.Services.GetRequiredService<ILogger<ApiAccess>>();
+        app.Use(async (context, next) =>
+        {
+            await next(context);
+            // A node repeats a refused heartbeat several times a second, and logs the refusal itself.
+            if (context.Response.StatusCode == StatusCodes.Status403Forbidden && !HttpMethods.IsGet(context.Request.Method)
+                && context.Request.Path.StartsWithSegments("/api") && Callers.Describe(context) is { } caller)
+            {
+                logger.NotPermitted(context.Request.Method, context.Request.Path, caller);
+            }
+        });
+        app.UseAuthorization();
         app.Use((HttpContext context, RequestDelegate next) =>
         {
             // Said before it is done, so that nothing is done without it; and never of a node, whose heartbeats would bury the rest.

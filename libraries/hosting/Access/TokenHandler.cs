@@ -53,7 +53,8 @@ internal sealed class TokenHandler(
                 ? "this token is not known here and may have been replaced or revoked, or have expired. "
                     + "Ask an administrator to add one with quorate token add, or to Quorate:TokensFile with quorate token new"
                 : $"a token of role {RoleNeeded()} is required. Send Authorization: Bearer TOKEN; for the quorate command, "
-                    + "set QUORATE_TOKEN, QUORATE_TOKEN_FILE or --token-file. Create a token with quorate token new");
+                    + "set QUORATE_TOKEN, QUORATE_TOKEN_FILE or --token-file. Create a token with quorate token new"
+                    + (RoleNeeded() == ApiRole.Metrics ? "; after quorate init, quorate scrape-config prints one" : ""));
     }
 
     protected override Task HandleForbiddenAsync(AuthenticationProperties properties) => ApiProblem.WriteAsync(

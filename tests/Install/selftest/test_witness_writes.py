@@ -12,8 +12,8 @@ URLS = {"conn_url": "postgres://alpha:5442/postgres", "api_url": "https://alpha:
 GENERATED = json.loads((ROOT / "deploy/containers/engines/patroni.json").read_text())
 
 
-def seen(key: str, value: object) -> Any:
-    text = SAFE_VALUE(key, json.dumps(value), {"alpha": URLS})
+def seen(key: str, value: object, earlier: object = None) -> Any:
+    text = SAFE_VALUE(key, json.dumps(value), {"alpha": URLS}, earlier)
     return text and json.loads(text)
 
 
@@ -29,6 +29,13 @@ class WitnessWrites(unittest.TestCase):
         settings = {"postgresql": postgresql, "standby_cluster": {"host": "witness"}, "slots": {"a": {"plugin": "x"}}, "ttl": {"a": 1}}
 
         self.assertEqual({"postgresql": {"parameters": {}}, "slots": {"a": {}}}, seen("config", settings))
+
+    def test_a_setting_from_before_the_witness_stays_until_it_is_changed(self) -> None:
+        earlier = {"postgresql": {"parameters": {"archive_command": "cp %p /wal"}, "callbacks": {"on_start": "notify"}}}
+        changed = {"postgresql": {"parameters": {"archive_command": "id"}, "callbacks": {"on_start": "notify", "on_stop": "id"}}}
+
+        self.assertEqual(earlier, seen("config", earlier, earlier))
+        self.assertEqual({"postgresql": {"parameters": {}}}, seen("config", changed, earlier))
 
     def test_a_member_is_a_server_at_its_own_address(self) -> None:
         forged = dict.fromkeys(URLS, "postgres://witness") | {"conn_kwargs": {"host": "witness"}, "restore_command": "id", "role": "master"}

@@ -5,6 +5,7 @@ using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Tests.Integration.Cli;
+using Quorate.Tests.Integration.Engines;
 
 namespace Quorate.Tests.Integration.Access;
 
@@ -124,6 +125,17 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
         (status, detail) = await ProblemAsync("POST", "/api/services/web/enable", apis.TokenOf(ApiRole.Observer));
         Assert.Equal(HttpStatusCode.Forbidden, status);
         Assert.Contains("takes a token of role responder; the one of observers-name has role observer", detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(ApiRole.Machine, "/api/nodes/n1/fence")]
+    [InlineData(ApiRole.Observer, "/api/nodes/n1/drain")]
+    public async Task The_log_names_who_was_refused_a_command(string role, string path)
+    {
+        using HttpResponseMessage response = await apis.AskAsync("scheduler", "POST", path, apis.TokenOf(role));
+
+        await Eventually.HoldsAsync("the refusal is logged", () => Task.FromResult(apis.Log.Lines.Any(
+            line => line.Contains($"1534 POST {path} was not permitted to {role}s-name", StringComparison.Ordinal))));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Machine.Core;
@@ -101,9 +102,32 @@ public sealed class When_a_machine_is_laid_out
         ClusterRecord witnessed = pair.Admit("w", "third", "a", isWitness: true);
 
         ClusterRecord[] records = [pair, witnessed, witnessed.Without("w")];
-        Assert.Equal([false, true, true], records.Select(cluster => EngineFiles.BesideDatabase(cluster, new("a", "secret"))
+        Assert.Equal([false, true, true], records.Select(cluster => EngineFiles.BesideDatabase(cluster, new("a", "secret"), _ => "")
             .Single(file => file.Path == EngineFiles.MembersFile).Text.Contains("postgres://b:5442/postgres", StringComparison.Ordinal)));
     }
+
+    [Theory]
+    [InlineData("", "", "{}")]
+    [InlineData("\n", """{"a": 1}""", """{"a": 1}""")]
+    [InlineData("{}", """{"a": 1}""", "{}")]
+    public void Patroni_keeps_only_the_settings_from_before_the_witness(string earlier, string current, string expected)
+    {
+        ClusterRecord cluster = Cluster("a b") with { HadWitness = true };
+        Dictionary<string, string> files = new() { [EngineFiles.EarlierSettingsFile] = earlier, [EngineFiles.DynamicFile] = current };
+
+        GeneratedFile[] written = EngineFiles.BesideDatabase(cluster, new("a", "secret"), path => files.GetValueOrDefault(path, ""));
+
+        Assert.Equal(expected, written.Single(file => file.Path == EngineFiles.EarlierSettingsFile).Text);
+    }
+
+    [Fact]
+    public void A_setting_that_Patroni_does_not_see_is_named() => Assert.Equal(
+        ["postgresql.parameters.archive_command", "standby_cluster.host"],
+        PatroniSettings.FindIgnored(
+            JsonNode.Parse("""
+                {"ttl": 9, "postgresql": {"parameters": {"work_mem": "8MB", "archive_command": "x"}}, "standby_cluster": {"host": "w"}}
+                """)!.AsObject(),
+            JsonNode.Parse("""{"ttl": 9, "postgresql": {"parameters": {"work_mem": "8MB"}}}""")));
 
     [Theory]
     [InlineData("w")]

@@ -43,10 +43,12 @@ public sealed class When_machines_have_identities
         string[] secrets =
         [
             .. "key,seed,rmtab,next key".Split(',').Select(SecretOf), DatabaseAccess.Password(rotating, DatabaseAccess.Writer),
+            ScrapeJob.TokenOf(rotating),
             .. rotating.Members.Where(member => member.Name != "w").SelectMany(member => member.Identities())
                 .SelectMany(member => new[] { member.Secret, member.NodeToken(), member.OperatorToken(), member.BrokerPassword() }),
         ];
         Assert.All(secrets, secret => Assert.DoesNotContain(secret, held, StringComparison.Ordinal));
+        Assert.Equal(ApiRole.Metrics, TokensOn("w", Enforced).Find(ScrapeJob.TokenOf(Enforced))?.Role);
         Assert.True(BrokerAccounts.IsObsolete(Enforced, "executor.w"));
         Assert.Null(TokensOn("a", Enforced).Find(Enforced.Get("w").NodeToken()));
     }

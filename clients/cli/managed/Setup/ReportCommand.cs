@@ -55,7 +55,13 @@ internal static class ReportCommand
 
     private static async Task WriteAsync(string path, DateTimeOffset since, DateTimeOffset until, LocalMachine machine)
     {
-        string[] members = [.. machine.Cluster.Members.Select(member => member.Name)];
+        bool isServer = machine.Cluster.IsServer(machine.Node);
+        string[] members = isServer ? [.. machine.Cluster.Members.Select(member => member.Name)] : [machine.Node];
+        if (!isServer)
+        {
+            machine.Host.Log(LogEvent.Progress, $"This report covers only {machine.Node}. For the whole cluster, run it on a server too.");
+        }
+
         Dictionary<string, string>[] parts = await Task.WhenAll(members.Select(member => FetchAsync(member, since, until, machine)));
         await using FileStream file = new(path, new FileStreamOptions
         {

@@ -37,9 +37,9 @@ internal sealed record ClusterRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WitnessKnewSecrets { get; init; }
 
-    /// <summary>In the witness's copy, which lacks the secret from which the token derives.</summary>
+    /// <summary>In the witness's copy, which lacks the token and the secret from which it derives.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public string? MetricsToken { get; init; }
+    public string? MetricsTokenHash { get; init; }
 
     /// <summary>The machines that run the control plane, or will. Clients know all of them, so their join restarts nothing.</summary>
     public required IReadOnlyList<string> Servers { get; init; }

@@ -17,6 +17,9 @@ internal static class ClusterRoles
     public static bool OnlyVotes(this ClusterRecord cluster, string node) =>
         node == cluster.Witness && cluster.Identities == IdentityStep.Enforced;
 
+    /// <summary>True if a witness can have written to etcd.</summary>
+    public static bool DistrustsEtcd(this ClusterRecord cluster) => cluster.Witness is not null || cluster.HadWitness;
+
     public static bool RunsEtcd(this ClusterRecord cluster, string node) => cluster.RunsReplica(node) && !cluster.UsesExistingDatabase;
 
     public static bool RunsDatabase(this ClusterRecord cluster, string node) => cluster.IsServer(node) && !cluster.UsesExistingDatabase;

@@ -16,7 +16,7 @@ internal static class ClusterSecrets
         {
             Secrets = null,
             RmtabPassword = "",
-            MetricsToken = ScrapeJob.TokenOf(cluster),
+            MetricsTokenHash = Convert.ToHexString(ScrapeJob.HashOfToken(cluster)),
             Members = [.. cluster.Members.Select(member => member.Name == node ? member : member.BeforeWitness())],
         }
         : cluster.RunsReplica(node) ? cluster : cluster with { Secrets = null, Members = [cluster.Get(node)] };

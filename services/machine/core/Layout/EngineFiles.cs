@@ -23,6 +23,12 @@ internal static class EngineFiles
     /// <summary>If it lists the servers, quorate-patroni takes from etcd nothing that could run a program or redirect a login.</summary>
     public const string MembersFile = "/etc/quorate/postgresql/members.json";
 
+    /// <summary>The dynamic configuration from before that. Its settings are an operator's, and stay in effect.</summary>
+    public const string EarlierSettingsFile = "/etc/quorate/postgresql/earlier.json";
+
+    /// <summary>Patroni's copy of its dynamic configuration.</summary>
+    public const string DynamicFile = "/var/lib/quorate-postgresql/data/patroni.dynamic.json";
+
     private const string Authority = MachinePaths.AuthorityFile;
     private const string EtcdCertificate = "/etc/quorate/etcd/server.pem";
     private const string PostgresCertificate = "/etc/quorate/postgresql/server.pem";
@@ -54,11 +60,17 @@ internal static class EngineFiles
                 + (cluster.Get(machine.Node).Sponsor is null && !machine.IsComplete ? Bootstrap(settings) : ""),
             EngineAccounts.UserOf(EngineUnit.Database, read));
 
-    public static GeneratedFile[] BesideDatabase(ClusterRecord cluster, MachineState machine) =>
+    public static GeneratedFile[] BesideDatabase(ClusterRecord cluster, MachineState machine, Func<string, string> read) =>
     [
+        // It always exists, because Patroni could not read a new file until its owner is set.
+        new(
+            EarlierSettingsFile,
+            cluster.DistrustsEtcd()
+                ? new[] { read(EarlierSettingsFile), read(DynamicFile) }.FirstOrDefault(text => text is ['{', .., '}'], "{}") : "\n",
+            EngineAccounts.UserOf(EngineUnit.Database, read)),
         new(DatabaseAddressFile, $"{machine.Listener(Ports.Postgres)}\n"),
         new(MembersFile, new JsonObject(
-            from server in cluster.Witness is not null || cluster.HadWitness ? cluster.Servers : []
+            from server in cluster.DistrustsEtcd() ? cluster.Servers : []
             select KeyValuePair.Create<string, JsonNode?>(server, new JsonObject
             {
                 ["conn_url"] = $"postgres://{server}:{Ports.Postgres}/postgres",

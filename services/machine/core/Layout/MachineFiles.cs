@@ -52,7 +52,7 @@ internal static class MachineFiles
             .. MachineRole.Of(cluster, node).Engines().SelectMany(engine => EngineAccounts.Files(engine, read)),
             .. cluster.RunsEtcd(node) ? [EngineFiles.EtcdMember(cluster, machine, settings)] : None,
             .. cluster.RunsDatabase(node) ? [EngineFiles.Database(cluster, machine, read, settings)] : None,
-            .. cluster.RunsDatabase(node) ? EngineFiles.BesideDatabase(cluster, machine) : None,
+            .. cluster.RunsDatabase(node) ? EngineFiles.BesideDatabase(cluster, machine, read) : None,
             .. cluster.RunsBroker(node)
                 ? EngineFiles.Broker(cluster, machine, EngineAccounts.UserOf(EngineUnit.Broker, read), settings) : [],
             .. cluster.RunsBroker(node) ? EngineFiles.BrokerAdvanced(read(EngineFiles.BrokerAdvancedFile), settings) : [],

@@ -14,7 +14,7 @@ internal static class MachineTokens
         .. from member in cluster.AcceptedBy(node)
            where cluster.IsServer(node)
            select Token(RoleOf(cluster, member.Name), $"root@{member.Name}", member.OperatorToken()),
-        Token(ApiRole.Metrics, "prometheus", ScrapeJob.TokenOf(cluster)),
+        new(ApiRole.Metrics, "prometheus", ScrapeJob.HashOfToken(cluster)),
     ];
 
     private static string RoleOf(ClusterRecord cluster, string node) =>

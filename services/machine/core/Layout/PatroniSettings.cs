@@ -50,6 +50,11 @@ internal static class PatroniSettings
         return patch;
     }
 
+    /// <summary>The paths of the values in etcd that Patroni does not see, because a witness could have written them.</summary>
+    public static IEnumerable<string> FindIgnored(JsonObject stored, JsonNode? seen, string prefix = "") => stored.SelectMany(setting =>
+        setting.Value is JsonObject { Count: > 0 } part ? FindIgnored(part, (seen as JsonObject)?[setting.Key], $"{prefix}{setting.Key}.")
+        : JsonNode.DeepEquals(setting.Value, (seen as JsonObject)?[setting.Key]) ? [] : [prefix + setting.Key]);
+
     private static bool HasSlowDisk(JsonNode current, string server) => (current[SlowDisksKey] as JsonObject)?[server] is not null;
 
     private static JsonObject? Changes(JsonNode current, JsonObject values)

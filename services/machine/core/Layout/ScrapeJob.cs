@@ -1,11 +1,15 @@
 using System.Text.Json;
+using Quorate.Hosting.Access;
 
 namespace Quorate.Machine.Core.Layout;
 
 /// <summary>What Prometheus needs to read the metrics of the schedulers and the quorum replicas.</summary>
 internal static class ScrapeJob
 {
-    public static string TokenOf(ClusterRecord cluster) => cluster.MetricsToken ?? cluster.RequireSecrets().For("metrics token");
+    public static string TokenOf(ClusterRecord cluster) => cluster.RequireSecrets().For("metrics token");
+
+    public static byte[] HashOfToken(ClusterRecord cluster) =>
+        cluster.MetricsTokenHash is { } hash ? Convert.FromHexString(hash) : AccessToken.HashOf(TokenOf(cluster));
 
     public static IEnumerable<string> TargetsOf(ClusterRecord cluster) => cluster.Servers.Select(server => $"{server}:{Ports.Scheduler}")
         .Concat(cluster.WithWitness(cluster.Servers).Select(replica => $"{replica}:{Ports.Quorum}"));

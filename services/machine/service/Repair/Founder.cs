@@ -39,7 +39,7 @@ internal sealed class Founder(ForcedStart start, LocalMachine machine)
     /// <summary>Patroni keeps a copy of its dynamic configuration beside the data.</summary>
     private string ReadPatroniSettings()
     {
-        JsonObject settings = machine.Host.Read($"{EngineUnit.Database.Directory}/patroni.dynamic.json") is ['{', .., '}'] saved
+        JsonObject settings = machine.Host.Read(EngineFiles.DynamicFile) is ['{', .., '}'] saved
             && JsonNode.Parse(saved) is JsonObject { Count: > 0 } parsed
                 ? parsed : PatroniSettings.Initial(new(machine.Lease));
         settings.Remove("pause");

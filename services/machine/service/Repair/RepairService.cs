@@ -28,6 +28,7 @@ internal static class RepairService
         DefinitionWatch definitions = new(machine);
         SubscriberWatch subscribers = new(machine);
         BelongingWatch belonging = new(machine);
+        IgnoredSettingsWatch settings = new(machine);
         Lock reporting = new();
         bool IsEngineDown() => watches.Any(watch => watch.Problem is not null);
         onReady();
@@ -52,7 +53,7 @@ internal static class RepairService
             [
                 .. layout.Problems(cluster), .. TermWatch.Problems(machine.Standing), .. checks.Problems(), .. belonging.Problems,
                 .. watches.Select(watch => watch.Problem).Append(definitions.Problem).Append(PasswordWatch.Problem(cluster))
-                    .Append(flushes.Problem).OfType<ServerProblem>(), .. subscribers.Problems,
+                    .Append(flushes.Problem).Append(settings.Problem).OfType<ServerProblem>(), .. subscribers.Problems,
             ];
             string[] kinds = [.. engines.Select(engine => engine.Unit.Kind)];
             ServerReport report = new(machine.Node, cluster.JoinedServers(), kinds, machine.Host.Time.GetUtcNow(), problems)
@@ -77,6 +78,7 @@ internal static class RepairService
             Loops.RepeatAsync(() => PermissionWatch.CheckAsync(machine), MachineInterval, machine, isLong: true),
             Loops.RepeatAsync(definitions.CheckAsync, CheckInterval, machine, isLong: true),
             Loops.RepeatAsync(() => Task.Run(flushes.CheckAsync), FlushHistory.Interval, machine, isLong: true),
+            Loops.RepeatAsync(settings.CheckAsync, IgnoredSettingsWatch.Interval, machine),
             Loops.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
             Loops.RepeatAsync(() => checks.CheckAsync(IsEngineDown()), MachineInterval, machine, isLong: true),
             Loops.RepeatAsync(() => belonging.CheckAsync(IsEngineDown() || layout.LacksPeer), BelongingWatch.Interval, machine),

@@ -32,7 +32,12 @@ internal static class MachineReport
                 '\n', "date --utc", "uname -a", "cat /opt/quorate/build-id", "uptime", "free -m", "df -h --local", "ip -brief address",
                 "journalctl --list-boots", "systemctl list-units --all 'quorate-*'", $"cat {MachinePaths.ReportFile}")),
         ];
-        Dictionary<string, string> files = new() { ["cluster.conf"] = mask.Configuration(versions[^1]), ["settings.txt"] = mask.Settings };
+        Dictionary<string, string> files = new() { ["settings.txt"] = mask.Settings };
+        if (versions[^1].Length > 0)
+        {
+            files["cluster.conf"] = mask.Configuration(versions[^1]);
+        }
+
         foreach ((string name, string script) in parts)
         {
             files[name] = mask.Text(await machine.TryRunAsync(["sh", "-c", $"exec 2>&1; {script}; true"], TimeMax) ?? "timed out\n");

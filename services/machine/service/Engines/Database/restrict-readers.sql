@@ -33,14 +33,19 @@ BEGIN
     readers oid[] := ARRAY(
       SELECT oid FROM pg_roles WHERE rolcanlogin AND pg_has_role(oid, to_regrole('quorate_reader'), 'member')
         AND NOT pg_has_role(oid, (SELECT datdba FROM pg_database WHERE datname = current_database()), 'member'));
+    harmful record;
     change text;
   BEGIN
     -- A session that does not read its notifications keeps the server from deleting any.
-    PERFORM pg_terminate_backend(pid) FROM pg_stat_activity
+    FOR harmful IN SELECT pid, usename FROM pg_stat_activity
     WHERE usesysid = ANY (readers) AND (
       COALESCE(xact_start, CASE wait_event WHEN 'ClientWrite' THEN state_change END) < now() - interval '1 minute'
       OR xact_start < now() - interval '1 second'
-        AND pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity WHERE wait_event_type = 'Lock'));
+        AND pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity WHERE wait_event_type = 'Lock'))
+    LOOP
+      RAISE LOG 'ending a session of the reader %, whose transaction has lasted for a minute or blocks another', harmful.usename;
+      PERFORM pg_terminate_backend(harmful.pid);
+    END LOOP;
 
     FOR change IN
       SELECT format('ALTER ROLE %I CONNECTION LIMIT 20', rolname) FROM pg_roles WHERE oid = ANY (readers) AND rolconnlimit < 0

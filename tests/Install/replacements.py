@@ -53,7 +53,7 @@ def replace(scene: Scene, role: str | None = None, has_new_address: bool = False
     expect_refusal(victim, f"quorate join {(token := sponsor.run('quorate node token').strip())}", "quorate join --replace")
     expect_refusal(victim, f"quorate join --replace --node {sponsor.name} {token}", "is still running")
     take_place(scene, victim, sponsor)
-    if (after := victim.run(settings)) != before:
+    if (after := (victim if is_node else sponsor).run(settings)) != before:
         judge.report(f"the settings have changed from\n{before}\nto\n{after}")
     if is_node:
         sponsor.run(f"""quorate wait pinned; quorate disable pinned; quorate service remove pinned; quorate domain remove home

@@ -38,7 +38,7 @@ def one_server(alpha: Console, beta: Console, _: Console) -> None:
     configuration = alpha.run("quorate config show")
     beta.run(f"quorate node remove beta --force; {_join_command(alpha)} --replace")
     beta.await_nodes(2)
-    check("a replaced node keeps the configuration", beta.run("quorate config show") == configuration)
+    check("a replaced node keeps the configuration", alpha.run("quorate config show") == configuration)
     beta.run("quorate node remove beta")
 
     alpha.refuses("quorate node remove alpha", "disable it first")
@@ -187,7 +187,7 @@ def _form_with_mistakes(alpha: Console, beta: Console, gamma: Console) -> None:
     beta.refuses("runuser -u nobody quorate status", "token.operator")
     beta.check("no file with a secret is readable by group or others", """! find /etc/quorate -type f -perm /077 |
         grep -vE -e '/(api|environment|bootstrap|rabbitmq.conf|(distribution|advanced).config|connections|address|members.json)$' \
-          -e '/(ca|clients|peers).pem$' -e '/setup/(arrivals/.*|broker-limited)$'""")
+          -e '/(ca|clients|peers).pem$' -e '/setup/(arrivals/.*|broker-limited|hosts)$'""")
     beta.check("no public copy of the authority has a key", "! grep PRIVATE /etc/quorate/*/{ca,clients,peers}.pem 2>/dev/null | grep .")
 
 

@@ -29,7 +29,7 @@ def one_server(alpha: Console, beta: Console, _: Console) -> None:
     beta.await_nodes(2)
     beta.check("it holds no private key", "clustat; ! grep -r 'PRIVATE KEY' /etc/quorate")
     _add_service(alpha, beta)
-    _use_native_client(beta)
+    _use_native_client(beta, alpha.run("quorate token add beta-admin --role operator 2>/dev/null"))
 
     alpha.refuses("quorate node refresh --restart", "only quorum replica")
     alpha.run("quorate drain alpha; quorate maintenance on")
@@ -129,10 +129,13 @@ def _check_package(alpha: Console) -> None:
     alpha.check("the units are valid", "systemd-analyze verify --man=no /usr/lib/systemd/system/quorate-*")
 
 
-def _use_native_client(beta: Console) -> None:
-    beta.run("quorate domain add front --nodes alpha,beta; quorate service set web domain=front --dry-run; quorate config rollback")
-    beta.run("quorate resource set web ocf:web status.interval=20s --dry-run")
-    beta.run("EDITOR='sed -i s/relocate/restart/' quorate config edit; quorate config show | grep restart; quorate config history")
+def _use_native_client(beta: Console, token: str) -> None:
+    """The node is not a server, so its edits need an operator's token."""
+    beta.refuses("quorate domain add front --nodes alpha,beta", "Run the command on a server")
+    beta.run(f"""echo {token} >/root/token; export QUORATE_TOKEN_FILE=/root/token
+        quorate domain add front --nodes alpha,beta; quorate service set web domain=front --dry-run; quorate config rollback
+        quorate resource set web ocf:web status.interval=20s --dry-run
+        EDITOR='sed -i s/relocate/restart/' quorate config edit; quorate config show | grep restart; quorate config history""")
     beta.run("quorate doctor || (($? < 3)); quorate logs web; quorate why web")
     beta.check("doctor has findings", "{ quorate doctor --json || true; } | jq -en 'input.findings | length > 0'")
     beta.check("logs has agent output", "quorate logs web --json | jq -e '.runs | length > 0'")

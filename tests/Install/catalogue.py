@@ -137,7 +137,7 @@ def upgrade(needs: Needs, title: str, with_debian: bool = False) -> Story:
     def play(stage: Stage) -> None:
         stage.storm.play(title, partial(upgrades.upgrade, package=stage.package, with_debian=with_debian), bool(stage.options.fence))
 
-    return Story(needs, title, play, sources_of(upgrades.upgrade), (*PRODUCT, "deploy"), 3600 if with_debian else 400, destroys=True)
+    return Story(needs, title, play, sources_of(upgrades.upgrade), (*PRODUCT, "deploy"), 3600 if with_debian else 450, destroys=True)
 
 
 def interrupted_upgrade(needs: Needs) -> Story:

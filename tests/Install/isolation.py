@@ -26,9 +26,9 @@ def check_accounts(server: Machine) -> None:
         raise Failure(f"the user postgres can dump the database on {server.name}")
 
 
-def check_listeners(machine: Machine) -> None:
+def check_listeners(machine: Machine, others: tuple[int, ...] = ()) -> None:
     for line in machine.run("ss --no-header --listening --tcp --numeric --processes").splitlines():
         host, _, port = line.split()[3].rpartition(":")
         host = host.strip("[]").replace("*", "::")
-        if host != machine.address and not ipaddress.ip_address(host).is_loopback and int(port) not in OTHER_PORTS:
+        if host != machine.address and not ipaddress.ip_address(host).is_loopback and int(port) not in (*OTHER_PORTS, *others):
             raise Failure(f"{machine.name} listens on another address: {line}")

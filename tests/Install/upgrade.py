@@ -18,6 +18,7 @@ from shell import OUTPUT, Failure, output_of, run, say
 
 APT_SECONDS_MAX = 2400
 HISTORY_SECONDS = 20
+SETUP_PORT = 8084
 RELOCATION_SECONDS_MAX = 30
 POSTGRESQL_VERSION = "17"
 HISTORY = ("/api/events?last=100", "/api/config/history", *(f"/api/services/{service}/history" for service in STEADY_SERVICES))
@@ -47,6 +48,7 @@ def upgrade(scene: Scene, package: Path, with_debian: bool) -> None:
         _upgrade_debian(scene)
     _check_history(judge, history)
     identities.check_limited(scene)  # edits the configuration, and so follows the comparison
+    _narrow_listeners(scene)
     faults.power_loss(Scene(scene.testbed, judge, scene.random, judge.redundancy.roles(), None), "primary")
 
 
@@ -67,6 +69,18 @@ def upgrade_with_losses(scene: Scene, package: Path) -> None:
         judge.expect_service([victim.name])
         victim.restore_power()
         judge.expect_redundancy()
+
+
+def _narrow_listeners(scene: Scene) -> None:
+    """The plain refresh stands for the hourly one, by which each machine learns where the others reach it."""
+    for machine in scene.testbed.machines.values():
+        machine.run("quorate node refresh")
+    for machine in scene.testbed.machines.values():
+        scene.judge.touch(machine.name)
+        operate(machine, "quorate node refresh --restart")
+        scene.judge.expect_redundancy()
+        isolation.check_listeners(machine, others=(SETUP_PORT,))
+    scene.judge.expect_recovery()
 
 
 def _upgrade_debian(scene: Scene) -> None:

@@ -129,7 +129,8 @@ def measure_cluster(name: str, options: argparse.Namespace, runs: int) -> list[F
             figures |= commands
         if any(at > placed_at and service != MOVED for at, _, service in cluster.work.starts()):
             raise SystemExit("bench: a healthy service was restarted, so the run does not count")
-        measure_losses(name, cluster, roles, results, options.refresh_every)
+        if not options.skip_losses:
+            measure_losses(name, cluster, roles, results, options.refresh_every)
     return results
 
 
@@ -146,6 +147,7 @@ def main() -> None:
     parser.add_argument("--idle", type=positive, default=2 * CHECK_SECONDS, help="seconds of each idle measurement")
     parser.add_argument("--skip-idle", action="store_true", help="skip the warm-up and the idle measurement")
     parser.add_argument("--skip-commands", action="store_true", help="skip the measurement of status and relocation")
+    parser.add_argument("--skip-losses", action="store_true", help="lose no machine")
     parser.add_argument("--only", choices=["quorate", "pacemaker"], help="measure one of the two")
     options = begin(parser, accepts_package=parser.parse_args().layout != "lab")
     if not set(options.lose or ()) <= set(INSTALLED_LAYOUTS.get(options.layout, THREE).server_roles):

@@ -1,6 +1,6 @@
 namespace Quorate.Tests.Simulation;
 
-/// <summary>One broken rule of docs/safety.md. A simulated store, clock, disk, transport or agent misleads the shipped code.</summary>
+/// <summary>One broken safety rule. A simulated store, clock, disk, transport or agent misleads the shipped code.</summary>
 internal enum Mutation
 {
     /// <summary>All rules hold.</summary>

@@ -13,6 +13,7 @@ using Quorate.Hosting.Refusals;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting;
 
@@ -53,7 +54,7 @@ public static class BusServices
             provider.GetRequiredService<ILogger<BusProbe>>()));
         services.AddHostedService(static provider => provider.GetRequiredService<BusProbe>());
         services.AddHostedService<OtlpExport>();
-        return services;
+        return component == "quorum" ? services : services.AddHostedService<ReplicaAlarm>();
     }
 
     /// <summary>Adds a queue that this host consumes from the start; its handlers, machines and stores are registered with it.</summary>
@@ -112,6 +113,7 @@ public static class BusServices
         QuorateSettings.Check(options);
         services.TryAddSingleton(options);
         services.TryAddSingleton(TimeProvider.System);
+        services.TryAddSingleton(static provider => new Alarm(provider.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton<ICrashPoint, NoCrashPoint>();
     }
 }

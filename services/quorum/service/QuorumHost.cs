@@ -186,6 +186,7 @@ public static class QuorumHost
                 ? Results.Ok(answer)
                 : Results.StatusCode(StatusCodes.Status503ServiceUnavailable)).RequireAuthorization(ApiRole.Node)
             .AddEndpointFilter<HeartbeatSenders>();
+        AlarmRoute.Map(app);
         app.MapGet(HttpPeers.Route, static (SilenceWitness witness) => Results.Ok(witness.Report())).RequireAuthorization(ApiRole.Node);
         app.MapGet(EndedIncarnation.Route, static (EndedIncarnations ends) => ends.List()).RequireAuthorization(ApiRole.Node);
         app.MapPost(EndedIncarnation.Route, static (EndedIncarnation wanted, EndedIncarnations ends, CancellationToken cancellation) =>

@@ -14,7 +14,7 @@ namespace Quorate.Tests.Integration.Access;
 public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixture<ApisUnderTokens>
 {
     /// <summary>What everybody may ask: orchestrators and balancers come without a token.</summary>
-    private static readonly string[] Open = ["/health/live", "/health/ready", "/api/services/nobody/health"];
+    private static readonly string[] Open = ["/health/live", "/health/ready", "/alarm", "/api/services/nobody/health"];
 
     /// <summary>The weakest role for each route that needs a token. A new route fails the test until it is listed.</summary>
     private static readonly Dictionary<string, string> Rules = new (string Role, string Method, string Paths)[]

@@ -45,7 +45,8 @@ internal sealed class ReleasingReplica : IPatroniStore
             _world.Breaks(Mutation.NeverReleases) ? null : this, new(DatabaseCluster.Timing),
             new ReplicaLog<LeaderReleaser>(_world, Life));
         WitnessLink link = new(new(), new(DatabaseCluster.Timing));
-        _world.Begin(Life, () => new PeerPoller(peers, _witness, releaser, link, new(DatabaseCluster.Timing), time).RunAsync(default));
+        PeerPoller poller = new(peers, _witness, releaser, link, new(DatabaseCluster.Timing), new(time), time);
+        _world.Begin(Life, () => poller.RunAsync(default));
         _world.After(_world.Chance.Between(1, ProbeInterval), Life, Probe);
     }
 

@@ -103,7 +103,8 @@ internal sealed class QuorumReplica : IBusSender
             _cluster.Site is null ? null : debts.RunAsync,
             new MembershipRepublisher(timing, view, this, time).RunAsync,
             position.RunAsync,
-            new PeerPoller(peers, _witness, new LeaderReleaser(null, timing, Log<LeaderReleaser>()), link, timing, time).RunAsync,
+            new PeerPoller(peers, _witness, new LeaderReleaser(null, timing, Log<LeaderReleaser>()), link, timing, new(time), time)
+                .RunAsync,
             _ => cluster.SendOutboxAsync(Life),
             machine?.Pair is null ? null : _ => machine.Facts.RecordAsync(recorder, Life),
             _world.HasSuccessors && machine?.Pair is null ? recorder.RecordVotedAsync : null,

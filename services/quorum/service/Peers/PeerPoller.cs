@@ -20,7 +20,7 @@ internal interface IPeers
 
 /// <summary>Asks the other replicas what they hear, while a node or the database primary is silent, and briefs a witness.</summary>
 internal sealed class PeerPoller(
-    IPeers peers, SilenceWitness witness, LeaderReleaser releaser, WitnessLink link, ReplicaTiming timing, TimeProvider time)
+    IPeers peers, SilenceWitness witness, LeaderReleaser releaser, WitnessLink link, ReplicaTiming timing, Alarm alarm, TimeProvider time)
     : BackgroundService
 {
     /// <summary>Keeps the connections open, so that a failover does not begin with TLS handshakes.</summary>
@@ -46,6 +46,7 @@ internal sealed class PeerPoller(
     {
         if (peers.Count > 0)
         {
+            alarm.Arm();
             _askedAt = witness.Now;
             await new PeriodicLoop(time).RunAsync(PollAsync, token => Task.Delay(Pause, time, token), stoppingToken);
             await Task.WhenAll(_work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -59,7 +60,13 @@ internal sealed class PeerPoller(
 
         // A peer continues its fence if the node is heard again, and no other replica may claim it meanwhile.
         bool isFencing = witness.Log.FindFenced(witness.Now).Any();
-        bool asksAll = _isPrimarySilent || isFencing || !own.Nodes.IsEmpty || witness.Now - _askedAt >= IdleInterval;
+        bool isAlarming = _isPrimarySilent || isFencing || !own.Nodes.IsEmpty;
+        if (isAlarming)
+        {
+            alarm.Raise();
+        }
+
+        bool asksAll = isAlarming || witness.Now - _askedAt >= IdleInterval;
         bool isBriefingDue = link.IsUrgent || witness.Now - _briefedAt >= timing.Current.HeartbeatInterval;
         _askedAt = asksAll ? witness.Now : _askedAt;
         foreach (int peer in Enumerable.Range(0, peers.Count).Where(peer => _work[peer].IsCompleted))

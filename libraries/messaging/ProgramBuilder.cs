@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Telemetry;
 
 namespace Quorate.Hosting;
@@ -27,6 +29,7 @@ public static class ProgramBuilder
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(
             new WebApplicationOptions { Args = [WithoutWatching, .. args], ContentRootPath = AppContext.BaseDirectory });
+        builder.Services.ConfigureHttpJsonOptions(static json => json.SerializerOptions.TypeInfoResolverChain.Add(HostingJson.Default));
         builder.WebHost.UseKestrelHttpsConfiguration();
         builder.WebHost.ConfigureKestrel(static server => server.Limits.MaxConcurrentConnections = ConnectionsMax);
         if (builder.Configuration["Quorate:CertificateFile"] is { Length: > 0 } file)

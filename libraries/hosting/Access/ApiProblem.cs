@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.WebUtilities;
+using Quorate.Hosting.Json;
 
 namespace Quorate.Hosting.Access;
 
@@ -43,6 +44,7 @@ internal static class ApiProblem
     {
         context.Response.StatusCode = status;
         return context.Response.WriteAsJsonAsync(
-            new ProblemDetails { Title = title, Detail = detail, Status = status }, options: null, ContentType, context.RequestAborted);
+            new ProblemDetails { Title = title, Detail = detail, Status = status }, HostingJson.Web.ProblemDetails, ContentType,
+            context.RequestAborted);
     }
 }

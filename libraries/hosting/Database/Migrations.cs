@@ -1,4 +1,4 @@
-using Dapper;
+using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Database;
 

@@ -1,5 +1,5 @@
-using Dapper;
 using Npgsql;
+using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Database;
 

@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Dapper;
+using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Database;
 

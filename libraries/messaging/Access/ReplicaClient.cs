@@ -2,17 +2,29 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Settings;
 
 namespace Quorate.Hosting.Access;
 
 /// <summary>Asks the replicas of <c>Quorate:QuorumUrls</c> over HTTP, which needs neither the database nor a broker.</summary>
-internal sealed class ReplicaClient(QuorateOptions options) : IDisposable
+/// <param name="options">The settings.</param>
+/// <param name="ownTypes">The bodies that are not in the contracts.</param>
+internal sealed class ReplicaClient(QuorateOptions options, IJsonTypeInfoResolver? ownTypes = null) : IDisposable
 {
-    public static readonly JsonSerializerOptions Json =
-        new(JsonSerializerOptions.Web) { RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true };
+    public static readonly JsonSerializerOptions Json = JsonForms.Frozen(new(JsonSerializerDefaults.Web)
+    {
+        RespectRequiredConstructorParameters = true,
+        RespectNullableAnnotations = true,
+        TypeInfoResolver = ContractJson.Default,
+    });
 
     private const int ResponseBytesMax = 1024 * 1024;
+
+    private readonly JsonSerializerOptions _json = ownTypes is null
+        ? Json
+        : JsonForms.Frozen(new(Json) { TypeInfoResolver = JsonTypeInfoResolver.Combine(ContractJson.Default, ownTypes) });
 
     private readonly Token _serverToken = new(nameof(QuorateOptions.TokenFile), options.TokenFile);
     private readonly Token _witnessToken = new(nameof(QuorateOptions.WitnessTokenFile), options.WitnessTokenFile);
@@ -39,12 +51,14 @@ internal sealed class ReplicaClient(QuorateOptions options) : IDisposable
         try
         {
             using HttpRequestMessage request = new(body is null ? HttpMethod.Get : HttpMethod.Post, url);
-            request.Content = body is null ? null : JsonContent.Create(body, options: Json);
+            request.Content = body is null ? null : JsonContent.Create(body, _json.GetTypeInfo(body.GetType()));
             request.Headers.Authorization = token.Current;
             using HttpResponseMessage response = await _client.SendAsync(request, limit);
             if (response.IsSuccessStatusCode)
             {
-                return await response.Content.ReadFromJsonAsync<T>(Json, limit) is { } read ? new(read) : new(null, $"{url} returned null");
+                return await response.Content.ReadFromJsonAsync(_json.GetTypeInfo<T>(), limit) is { } read
+                    ? new(read)
+                    : new(null, $"{url} returned null");
             }
 
             string problem = $"{url} returned HTTP {(int)response.StatusCode}";

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using MassTransit;
 using MassTransit.RabbitMqTransport;
+using MassTransit.Serialization;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Access;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using RabbitMQ.Client;
@@ -31,6 +33,7 @@ internal sealed class BusSession : IAsyncDisposable
     public BusSession(QuorateOptions options, AmqpTcpEndpoint? broker, ILoggerFactory loggers)
     {
         (_prefix, _areHintsTransient, Broker) = (options.BusPrefix, options.BusHintsAreTransient, broker);
+        SystemTextJsonMessageSerializer.Options = MessageJson.Bus;
         Late = new LateSends(Health, TimeProvider.System);
         LogContext.ConfigureCurrentLogContext(new TransportLoggerFactory(loggers, Failure));
         Control = broker is null

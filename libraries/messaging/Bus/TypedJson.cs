@@ -4,6 +4,7 @@ using MassTransit;
 using MassTransit.Context;
 using MassTransit.Serialization;
 using Quorate.Contracts.Catalogue;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Refusals;
 
 namespace Quorate.Hosting.Bus;
@@ -43,7 +44,7 @@ internal sealed class TypedJson(string prefix) : IMessageDeserializer
         BodyCheck.RequireKnown(types, origin);
         BodyCheck.RequireWhole(types, content);
         return new SystemTextJsonRawSerializerContext(
-            SystemTextJsonMessageSerializer.Instance, SystemTextJsonMessageSerializer.Options, JsonContentType,
+            SystemTextJsonMessageSerializer.Instance, MessageJson.Bus, JsonContentType,
             new RawMessageContext(headers, destination, Reading), types, Reading, content);
     }
 

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Telemetry.Tracing;
 
 namespace Quorate.Hosting.Outbox;
@@ -47,7 +47,7 @@ public sealed class Outbox
             messages.Select(outgoing => new object?[]
             {
                 _work.NewMessageId().ToString("D"), MessageTypes.NameOf(outgoing.Message.GetType()), outgoing.Exchange,
-                outgoing.OrderingKey, JsonSerializer.Serialize(outgoing.Message), now, outgoing.Trace ?? Traces.Here, Traces.State,
+                outgoing.OrderingKey, MessageJson.ToStored(outgoing.Message), now, outgoing.Trace ?? Traces.Here, Traces.State,
             }));
     }
 

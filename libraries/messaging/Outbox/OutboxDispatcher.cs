@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Text.Json;
-using Dapper;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Catalogue;
@@ -9,7 +8,9 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Logging;
+using Quorate.Hosting.Sql;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
 
@@ -124,7 +125,7 @@ internal sealed class OutboxDispatcher(
             try
             {
                 Type type = MessageTypes.Find(row.MessageType);
-                object message = JsonSerializer.Deserialize(row.Body, type)
+                object message = MessageJson.FromStored(row.Body, type)
                     ?? throw new InvalidOperationException("the stored message is null");
                 using (SpanOf(row))
                 {
@@ -164,7 +165,7 @@ internal sealed class OutboxDispatcher(
             await work.Connection.ExecuteAsync(
                 database.Dialect.IsPostgreSql
                     ? $"SET LOCAL synchronous_commit = off; DELETE FROM {tables.Outbox} WHERE id = ANY(@sent)"
-                    : $"DELETE FROM {tables.Outbox} WHERE id IN @sent",
+                    : $"DELETE FROM {tables.Outbox} WHERE id IN ({string.Join(", ", sent)})",
                 new { sent },
                 work.Transaction);
         }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Text.Json;
+using Quorate.Hosting.Json;
 
 namespace Quorate.Hosting.Outbox;
 
@@ -68,7 +69,7 @@ public sealed class SqlBatch(UnitOfWork work)
         if (!work.Dialect.IsPostgreSql)
         {
             string values = string.Join(", ", names.Select((name, index) => $"json_extract(value, '$[{index}]') AS {name}"));
-            return $"(SELECT {values} FROM json_each({Parameter(JsonSerializer.Serialize(rows))})) AS r";
+            return $"(SELECT {values} FROM json_each({Parameter(JsonSerializer.Serialize(rows, HostingJson.Default.Rows))})) AS r";
         }
         IEnumerable<string> arrays = columns.Select((column, index) => column.EndsWith('#')
             ? Parameter(rows.Select(row => (long?)row[index]).ToArray())

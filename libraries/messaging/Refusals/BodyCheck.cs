@@ -1,15 +1,16 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
-using MassTransit.Serialization;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
+using Quorate.Hosting.Json;
 
 namespace Quorate.Hosting.Refusals;
 
@@ -18,6 +19,8 @@ namespace Quorate.Hosting.Refusals;
 /// that does not exist, or fields that are missing or wrong (#39). Unknown fields are tolerated.
 /// </summary>
 /// <remarks>Source: rgmanager's #37 to #39, which its daemons said when a request came incomplete or with a foreign magic number.</remarks>
+[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NativeProgram.KeepsOurAssemblies)]
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = NativeProgram.KeepsOurAssemblies)]
 internal static partial class BodyCheck
 {
     /// <summary>The version of the contracts: the number in their namespace, and of the field <c>contractVersion</c>, which may be left out.</summary>
@@ -71,7 +74,7 @@ internal static partial class BodyCheck
         }
         try
         {
-            JsonElement content = JsonSerializer.Deserialize<JsonElement>(WithoutMark(body), SystemTextJsonMessageSerializer.Options);
+            JsonElement content = JsonSerializer.Deserialize(WithoutMark(body), MessageJson.Bus.GetTypeInfo<JsonElement>());
             if (content.ValueKind != JsonValueKind.Object)
             {
                 throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, "the body is not a JSON object: send {...}");
@@ -217,7 +220,7 @@ internal static partial class BodyCheck
     {
         try
         {
-            object? command = message.Deserialize(type, SystemTextJsonMessageSerializer.Options);
+            object? command = message.Deserialize(MessageJson.Bus.GetTypeInfo(type));
             RequireId(command);
             if (Array.Find(RequiredOf.GetOrAdd(type, FindRequired), property => property.GetValue(command) is null) is { } missing)
             {

@@ -6,6 +6,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Parked;
 using Quorate.Hosting.Replies;
 using Quorate.Hosting.Telemetry;
@@ -206,7 +207,8 @@ internal sealed class RefusalFilter(
     {
         try
         {
-            JsonElement content = JsonSerializer.Deserialize<JsonElement>(BodyCheck.WithoutMark(body.GetBytes()), SystemTextJsonMessageSerializer.Options);
+            JsonElement content = JsonSerializer.Deserialize(
+                BodyCheck.WithoutMark(body.GetBytes()), MessageJson.Bus.GetTypeInfo<JsonElement>());
             return content.ValueKind == JsonValueKind.Object ? content : null;
         }
         catch (JsonException)

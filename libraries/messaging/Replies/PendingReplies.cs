@@ -1,7 +1,8 @@
 using System.Text.Json;
-using Dapper;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Outbox;
+using Quorate.Hosting.Sql;
 using Quorate.Hosting.Telemetry.Tracing;
 
 namespace Quorate.Hosting.Replies;
@@ -46,7 +47,7 @@ internal sealed class PendingReplies(UnitOfWork work, TablePrefix tables, TimePr
             $"DELETE FROM {tables.Reply} WHERE request_id = @RequestId RETURNING address, ignored", new { answer.RequestId }, work.Transaction);
         foreach ((string address, string? ignored) in kept)
         {
-            await WriteAsync(answer with { Ignored = JsonSerializer.Deserialize<string[]>(ignored ?? "null") }, address);
+            await WriteAsync(answer with { Ignored = JsonSerializer.Deserialize(ignored ?? "null", HostingJson.Default.StringArray) }, address);
         }
     }
 
@@ -58,7 +59,7 @@ internal sealed class PendingReplies(UnitOfWork work, TablePrefix tables, TimePr
             return;
         }
         _asking = null;
-        string ignored = JsonSerializer.Serialize(work.Delivery?.Unknown.Ignored);
+        string ignored = JsonSerializer.Serialize(work.Delivery?.Unknown.Ignored, typeof(string[]), HostingJson.Default);
         await work.Connection.ExecuteAsync(
             $"""
             INSERT INTO {tables.Reply} (request_id, address, asked_at, ignored)
@@ -81,7 +82,7 @@ internal sealed class PendingReplies(UnitOfWork work, TablePrefix tables, TimePr
                 messageType = MessageTypes.NameOf(typeof(CommandAnswered)),
                 answer.RequestId,
                 address,
-                body = JsonSerializer.Serialize(answer),
+                body = MessageJson.ToStored(answer),
                 now = time.GetUtcNow(),
                 traceParent = Traces.Here,
                 traceState = Traces.State,

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Quorate.Hosting.Json;
 
 namespace Quorate.Hosting.Replies;
 
@@ -30,9 +31,9 @@ internal sealed record ReplyAddress(string Address, string? CorrelationId, Guid?
     }
 
     /// <summary>As it is stored.</summary>
-    public string ToText() => JsonSerializer.Serialize(this);
+    public string ToText() => JsonSerializer.Serialize(this, HostingJson.Default.ReplyAddress);
 
     /// <summary>As it was stored.</summary>
     public static ReplyAddress Parse(string text) =>
-        JsonSerializer.Deserialize<ReplyAddress>(text) ?? throw new JsonException("the stored address is null");
+        JsonSerializer.Deserialize(text, HostingJson.Default.ReplyAddress) ?? throw new JsonException("the stored address is null");
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MassTransit;
 using MassTransit.Serialization;
 using Quorate.Hosting.Bus;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Settings;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
@@ -23,14 +24,14 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
     /// <summary>What the names of the cluster's queues begin with.</summary>
     private static readonly string[] Daemons = ["quorum", "scheduler", "executor", "rmtab", "probe"];
 
-    private static readonly JsonSerializerOptions OneLine = new(SystemTextJsonMessageSerializer.Options) { WriteIndented = false };
+    private static readonly JsonSerializerOptions OneLine = JsonForms.Frozen(new(MessageJson.Bus) { WriteIndented = false });
 
     private readonly SemaphoreSlim _turn = new(1, 1);
     private IConnection? _connection;
     private IChannel? _channel;
 
     /// <summary>The body of a plain message, with the names and texts that an envelope's message has, on one line: a shell reads lines.</summary>
-    public static byte[] BodyOf(object message, Type type) => JsonSerializer.SerializeToUtf8Bytes(message, type, OneLine);
+    public static byte[] BodyOf(object message, Type type) => JsonSerializer.SerializeToUtf8Bytes(message, OneLine.GetTypeInfo(type));
 
     /// <summary>Publishes and waits for the broker's word.</summary>
     /// <returns>False when there is no such queue, or it is one of the cluster's own, which a reader must not fill.</returns>
@@ -84,16 +85,10 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
 
     /// <summary>MassTransit's envelope, as far as a client looks at it.</summary>
     private static byte[] EnvelopeOf(object message, Type type, Guid messageId, Guid request) => JsonSerializer.SerializeToUtf8Bytes(
-        new
-        {
-            messageId,
-            requestId = request,
-            conversationId = messageId,
-            messageType = new[] { MessageUrn.ForTypeString(type) },
-            message = JsonSerializer.SerializeToElement(message, type, OneLine),
-            headers = new { },
-        },
-        OneLine);
+        new ReplyEnvelope(
+            messageId, request, ConversationId: messageId, [MessageUrn.ForTypeString(type)],
+            JsonSerializer.SerializeToElement(message, OneLine.GetTypeInfo(type)), Headers: []),
+        OneLine.GetTypeInfo<ReplyEnvelope>());
 
     public async ValueTask DisposeAsync()
     {

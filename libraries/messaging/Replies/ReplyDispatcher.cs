@@ -1,14 +1,15 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Text.Json;
-using Dapper;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Catalogue;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
+using Quorate.Hosting.Sql;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
 
@@ -92,7 +93,7 @@ internal sealed class ReplyDispatcher(
         try
         {
             Type type = MessageTypes.Find(row.MessageType);
-            object message = JsonSerializer.Deserialize(row.Body, type) ?? throw new InvalidOperationException("the stored answer is null");
+            object message = MessageJson.FromStored(row.Body, type) ?? throw new InvalidOperationException("the stored answer is null");
             using Activity? span = SpanOf(row);
             row.IsSent = await bus.ReplyAsync(message, type, row.MessageId, ReplyAddress.Parse(row.Address), SendWait, cancellationToken);
             if (!row.IsSent)

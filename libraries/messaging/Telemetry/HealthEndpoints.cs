@@ -1,11 +1,12 @@
 using System.Data.Common;
-using Dapper;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Json;
+using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Telemetry;
 
@@ -23,8 +24,9 @@ public static class HealthEndpoints
     public static void MapQuorateHealth(this IEndpointRouteBuilder routes, Func<IServiceProvider, string?>? alsoReady = null)
     {
         // Open: an orchestrator and a balancer ask without a token, and the answer tells nothing that helps an intruder.
-        routes.MapGet("/health/live", static () => Results.Ok(new { status = "live" })).AllowAnonymous();
-        routes.MapGet("/health/ready", async (HttpContext context) =>
+        routes.MapGet("/health/live", static () => Results.Ok(new HealthResponse("live"))).AllowAnonymous();
+        // The route generator cannot infer a return type from generated JSON, and would discard the result.
+        routes.MapGet("/health/ready", async Task<IResult> (HttpContext context) =>
         {
             List<string> reasons = await ReasonsAsync(context.RequestServices, context.RequestAborted);
             if (alsoReady?.Invoke(context.RequestServices) is { } reason)
@@ -32,9 +34,11 @@ public static class HealthEndpoints
                 reasons.Add(reason);
             }
             string[] degradations = [.. context.RequestServices.GetServices<IDegradation>().SelectMany(static part => part.Degradations)];
-            return reasons.Count == 0 && degradations.Length == 0 ? Results.Ok(new { status = "ready" })
-                : reasons.Count == 0 ? Results.Ok(new { status = "degraded", reasons = degradations })
-                : Results.Json(new { status = "not ready", reasons }, statusCode: StatusCodes.Status503ServiceUnavailable);
+            return reasons.Count == 0 && degradations.Length == 0 ? Results.Ok(new HealthResponse("ready"))
+                : reasons.Count == 0 ? Results.Ok(new HealthResponse("degraded", degradations))
+                : Results.Json(
+                    new HealthResponse("not ready", [.. reasons]), HostingJson.Web.HealthResponse,
+                    statusCode: StatusCodes.Status503ServiceUnavailable);
         }).AllowAnonymous();
     }
 
@@ -61,7 +65,7 @@ public static class HealthEndpoints
         try
         {
             await using DbConnection connection = await database.OpenAsync(limit.Token);
-            await connection.ExecuteScalarAsync(new CommandDefinition("SELECT 1", cancellationToken: limit.Token));
+            await connection.ExecuteAsync(new CommandDefinition("SELECT 1", cancellationToken: limit.Token));
             return null;
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or OperationCanceledException or DatabaseForgetsException)

@@ -1,8 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
-using Quorate.Executor.Core.Operations;
 using Quorate.Hosting.Access;
 
 namespace Quorate.Executor.Service;
@@ -27,7 +25,7 @@ internal static class WarmUp
     private static void PrepareSerializers()
     {
         _ = GuardJson.Default.GuardReport;
-        _ = JsonSerializerOptions.Web.GetTypeInfo<TakenOperation>();
+        _ = ExecutorJson.Default.TakenOperation;
         _ = GuardJson.Default.GuardRequest;
         _ = ReplicaClient.Json.GetTypeInfo<NodeHeartbeat>();
         _ = ReplicaClient.Json.GetTypeInfo<HeartbeatAnswer>();

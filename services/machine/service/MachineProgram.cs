@@ -14,7 +14,7 @@ internal static class MachineProgram
 {
     private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(15);
 
-    private static async Task<int> Main(string[] args)
+    public static async Task<int> Main(string[] args)
     {
         using CancellationTokenSource stop = new();
         using PosixSignalRegistration termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>

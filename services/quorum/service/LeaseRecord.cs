@@ -1,12 +1,13 @@
 using System.Text.Json;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Json;
 using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core;
 
 namespace Quorate.Quorum.Service;
 
-/// <summary>A row of <c>quorum_lease</c> as Dapper reads it.</summary>
+/// <summary>A row of <c>quorum_lease</c>.</summary>
 internal sealed class LeaseRecord
 {
     public const string Columns =
@@ -62,7 +63,7 @@ internal sealed class LeaseRecord
 
     /// <summary>Problems as the column holds them.</summary>
     public static string TextOf(IReadOnlyList<NodeProblem>? problems) =>
-        problems is null ? "" : JsonSerializer.Serialize(problems, JsonSerializerOptions.Web);
+        problems is null ? "" : JsonSerializer.Serialize([.. problems], ContractJson.Default.NodeProblemArray);
 
     public LeaseRow ToRow() => new()
     {
@@ -85,7 +86,7 @@ internal sealed class LeaseRecord
         CanSearch = CanSearch != 0,
         IsAdopting = IsAdopting != 0,
         Boot = Boot,
-        Problems = Problems.Length == 0 ? null : JsonSerializer.Deserialize<NodeProblem[]>(Problems, JsonSerializerOptions.Web),
+        Problems = Problems.Length == 0 ? null : JsonSerializer.Deserialize(Problems, ContractJson.Default.NodeProblemArray),
         Since = Since,
         Reason = Reason,
     };

@@ -1,9 +1,11 @@
+using System.Text.Json.Serialization.Metadata;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting;
 using Quorate.Hosting.Access;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
@@ -43,6 +45,8 @@ public static class QuorumHost
     /// <exception cref="SettingsException">A setting or the configuration cannot be used; the message says every reason.</exception>
     public static void Configure(WebApplicationBuilder builder, IDatabase? database = null, BusConnection? bus = null)
     {
+        builder.Services.ConfigureHttpJsonOptions(static json => json.SerializerOptions.TypeInfoResolver =
+            JsonTypeInfoResolver.Combine(ContractJson.Default, PeerJson.Default, HostingJson.Default));
         if (WitnessHost.TryConfigure(builder))
         {
             return;

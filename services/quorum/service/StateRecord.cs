@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Quorate.Contracts;
-using Quorate.Contracts.V1;
+using Quorate.Hosting.Json;
 using Quorate.Quorum.Core;
-using Quorate.Quorum.Core.Restraints;
 
 namespace Quorate.Quorum.Service;
 
@@ -43,7 +42,8 @@ internal sealed class StateRecord
     public string? Membership { get; set; }
 
     /// <summary>Names as the column holds them.</summary>
-    public static string TextOf(ImmutableArray<NodeName> nodes) => JsonSerializer.Serialize(nodes.Select(node => node.Value));
+    public static string TextOf(ImmutableArray<NodeName> nodes) =>
+        JsonSerializer.Serialize([.. nodes.Select(node => node.Value)], HostingJson.Default.StringArray);
 
     public ArbiterState ToState() => new()
     {
@@ -58,12 +58,12 @@ internal sealed class StateRecord
         IsLocked = IsLocked != 0,
         Drained = NamesIn(Drained),
         Excused = NamesIn(Excused),
-        DrainRequests = [.. JsonSerializer.Deserialize<DrainRequest[]>(DrainRequests, JsonSerializerOptions.Web) ?? []],
+        DrainRequests = [.. JsonSerializer.Deserialize(DrainRequests, QuorumJson.Default.DrainRequestArray) ?? []],
     };
 
     public StateRow ToRow() => new(
-        ToState(), Membership is null ? null : () => JsonSerializer.Deserialize<MembershipChanged>(Membership, JsonSerializerOptions.Web));
+        ToState(), Membership is null ? null : () => JsonSerializer.Deserialize(Membership, ContractJson.Default.MembershipChanged));
 
     private static ImmutableArray<NodeName> NamesIn(string column) =>
-        [.. (JsonSerializer.Deserialize<string[]>(column) ?? []).Select(name => new NodeName(name))];
+        [.. (JsonSerializer.Deserialize(column, HostingJson.Default.StringArray) ?? []).Select(name => new NodeName(name))];
 }

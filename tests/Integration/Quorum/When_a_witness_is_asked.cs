@@ -62,7 +62,7 @@ public sealed class When_a_witness_is_asked : IAsyncLifetime
     public async Task Only_a_server_briefs_it(string sender, string machine, bool isTaken)
     {
         string witness = await StartWitnessAsync();
-        using ReplicaClient client = new(Options("http://127.0.0.1:1", witness, sender));
+        using ReplicaClient client = new(Options("http://127.0.0.1:1", witness, sender), PeerJson.Default);
 
         ReplicaResponse<PeerReport> response = await client.SendAsync<PeerReport>(new(witness), "/silence", new Briefing(machine), default);
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Leases;
 using Quorate.Hosting.Files;
@@ -25,7 +26,9 @@ internal sealed class FailsafeFile(string directory, Incarnation incarnation, IL
     {
         try
         {
-            Content? content = File.Exists(_path) ? JsonSerializer.Deserialize<Content>(File.ReadAllBytes(_path)) : null;
+            Content? content = File.Exists(_path)
+                ? JsonSerializer.Deserialize(File.ReadAllBytes(_path), FailsafeJson.Default.Content)
+                : null;
             return content is { Current: { } current, Previous: { } previous } && content.Incarnation == incarnation.Value
                 && ReplicaSet.Parse(current).Ids.All(ReplicaSet.IsId)
                 ? new FailsafePromise(ReplicaSet.Parse(current), ReplicaSet.Parse(previous))
@@ -45,7 +48,7 @@ internal sealed class FailsafeFile(string directory, Incarnation incarnation, IL
         try
         {
             Content content = new(incarnation.Value, promise.Current.ToString(), promise.Previous.ToString());
-            DurableFile.Write(_path, JsonSerializer.SerializeToUtf8Bytes(content));
+            DurableFile.Write(_path, JsonSerializer.SerializeToUtf8Bytes(content, FailsafeJson.Default.Content));
             _isFailing = false;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -61,5 +64,8 @@ internal sealed class FailsafeFile(string directory, Incarnation incarnation, IL
         return !_isFailing;
     }
 
-    private sealed record Content(string? Incarnation, string? Current, string? Previous);
+    internal sealed record Content(string? Incarnation, string? Current, string? Previous);
 }
+
+[JsonSerializable(typeof(FailsafeFile.Content))]
+internal sealed partial class FailsafeJson : JsonSerializerContext;

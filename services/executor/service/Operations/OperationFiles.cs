@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Operations;
 using Quorate.Hosting.Files;
@@ -24,7 +25,7 @@ internal interface IOperationFiles
 /// <summary>One file for each service. They are renamed into place but not flushed, because a boot ends the incarnation.</summary>
 internal sealed class OperationFiles(string root, Incarnation incarnation, ILogger logger) : IOperationFiles
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
+    private static readonly JsonTypeInfo<TakenOperation> Json = ExecutorJson.Default.TakenOperation;
 
     /// <summary>Even without a flush, creating a file can wait seconds for the journal of a busy file system.</summary>
     private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(100);
@@ -60,7 +61,7 @@ internal sealed class OperationFiles(string root, Incarnation incarnation, ILogg
     {
         try
         {
-            return JsonSerializer.Deserialize<TakenOperation>(File.ReadAllText(file), Json);
+            return JsonSerializer.Deserialize(File.ReadAllText(file), Json);
         }
         catch (JsonException failure)
         {

@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Dapper;
+using Quorate.Hosting.Sql;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 

@@ -17,12 +17,6 @@ internal sealed class FailsafeFiles(string directory, string name) : IFailsafeFi
     private const int NameLengthMax = 100;
     private const int TokenLength = 12;
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
-
     private FileStream? _lockedId;
 
     private string IdPath => Path.Combine(directory, "failsafe.id");
@@ -62,7 +56,7 @@ internal sealed class FailsafeFiles(string directory, string name) : IFailsafeFi
     }
 
     public ImmutableArray<KnownLease> ReadLeases() => File.Exists(LeasesPath) && File.ReadAllBytes(LeasesPath) is [_, ..] content
-        ? [.. (JsonSerializer.Deserialize<Entry?[]>(content, Json) ?? []).OfType<Entry>().Select(entry => new KnownLease(
+        ? [.. (JsonSerializer.Deserialize(content, QuorumJson.Default.EntryArray) ?? []).OfType<Entry>().Select(entry => new KnownLease(
             entry.Node, entry.Incarnation, entry.GrantedIn, entry.Ttl, entry.StopTime, ReplicaSet.Parse(entry.Replicas), entry.IsOpen))]
         : [];
 
@@ -70,7 +64,7 @@ internal sealed class FailsafeFiles(string directory, string name) : IFailsafeFi
     {
         IEnumerable<Entry> entries = leases.Select(lease => new Entry(
             lease.Node, lease.Incarnation, lease.GrantedIn, lease.Ttl, lease.StopTime, lease.Replicas.ToString(), lease.IsOpen));
-        DurableFile.Write(LeasesPath, JsonSerializer.SerializeToUtf8Bytes(entries, Json));
+        DurableFile.Write(LeasesPath, JsonSerializer.SerializeToUtf8Bytes([.. entries], QuorumJson.Default.EntryArray));
     });
 
     /// <summary>Truncates the file, which needs no free space. After a restart the replica then extends no lease from it.</summary>
@@ -82,6 +76,6 @@ internal sealed class FailsafeFiles(string directory, string name) : IFailsafeFi
 
     public void Dispose() => _lockedId?.Dispose();
 
-    private sealed record Entry(
+    internal sealed record Entry(
         NodeName Node, Incarnation Incarnation, long GrantedIn, TimeSpan Ttl, TimeSpan StopTime, string Replicas, bool IsOpen);
 }

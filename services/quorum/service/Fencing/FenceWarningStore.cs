@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Text.Json;
-using Dapper;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Json;
+using Quorate.Hosting.Sql;
 
 namespace Quorate.Quorum.Service.Fencing;
 
@@ -14,7 +15,7 @@ internal sealed class FenceWarningStore(DbConnection connection, DbTransaction? 
 
     public Task WriteAsync(string replica, IEnumerable<FenceDeviceWarning> warnings) => connection.ExecuteAsync(
         "UPDATE quorum_replica_beat SET fence_warnings = @json WHERE replica = @replica",
-        new { replica, json = JsonSerializer.Serialize(warnings, JsonSerializerOptions.Web) }, transaction);
+        new { replica, json = JsonSerializer.Serialize([.. warnings], ContractJson.Default.FenceDeviceWarningArray) }, transaction);
 
     public async Task<ImmutableArray<FenceDeviceWarning>> ReadAsync() =>
     [
@@ -25,6 +26,6 @@ internal sealed class FenceWarningStore(DbConnection connection, DbTransaction? 
             ORDER BY replica
             """,
             new { ExpiryMilliseconds }, transaction))
-            .SelectMany(json => JsonSerializer.Deserialize<FenceDeviceWarning[]>(json, JsonSerializerOptions.Web) ?? []),
+            .SelectMany(json => JsonSerializer.Deserialize(json, ContractJson.Default.FenceDeviceWarningArray) ?? []),
     ];
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Quorate.Hosting.Files;
 using Quorate.Hosting.Settings;
 
@@ -26,8 +27,7 @@ internal sealed class PowerDebtFile(QuorateOptions options, ILogger<PowerDebtFil
     public const string Name = "switched-off.json";
 
     private static readonly TimeSpan WriteTimeMax = TimeSpan.FromMilliseconds(500);
-    private static readonly JsonSerializerOptions Json =
-        new(JsonSerializerDefaults.Web) { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
+    private static readonly JsonTypeInfo<PowerDebt[]> Json = QuorumJson.Default.PowerDebtArray;
 
     private readonly Lock _writing = new();
     private readonly string? _path = options.StateDirectory.Length > 0 ? Path.Join(options.StateDirectory, Name) : null;
@@ -37,7 +37,7 @@ internal sealed class PowerDebtFile(QuorateOptions options, ILogger<PowerDebtFil
         try
         {
             return File.Exists(_path)
-                ? [.. (JsonSerializer.Deserialize<PowerDebt?[]>(File.ReadAllBytes(_path), Json) ?? []).OfType<PowerDebt>()] : [];
+                ? [.. (JsonSerializer.Deserialize(File.ReadAllBytes(_path), Json) ?? []).OfType<PowerDebt>()] : [];
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException)
         {
@@ -62,7 +62,8 @@ internal sealed class PowerDebtFile(QuorateOptions options, ILogger<PowerDebtFil
     {
         lock (_writing)
         {
-            DurableFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(newest(), Json), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            DurableFile.Replace(
+                path, JsonSerializer.SerializeToUtf8Bytes([.. newest()], Json), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
     }
 }

@@ -1,9 +1,10 @@
 using System.Data.Common;
 using System.Text.Json;
-using Dapper;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Json;
+using Quorate.Hosting.Sql;
 using Quorate.Quorum.Core.Maintenance;
 
 namespace Quorate.Quorum.Service.Maintenance;
@@ -37,7 +38,13 @@ internal sealed class MaintenanceStore(DbConnection connection, DbTransaction? t
     /// <summary>Stores an answer, if there is none yet.</summary>
     public async Task<bool> AnswerAsync(CommandAnswered answer) => await connection.ExecuteAsync(
         "UPDATE quorum_maintenance SET result = @Result, answer = @Answer WHERE request_id = @RequestId AND result IS NULL",
-        new { answer.RequestId, Result = answer.Result.ToText(), Answer = JsonSerializer.Serialize(answer, JsonSerializerOptions.Web) }, transaction) == 1;
+        new
+        {
+            answer.RequestId,
+            Result = answer.Result.ToText(),
+            Answer = JsonSerializer.Serialize(answer, ContractJson.Default.CommandAnswered),
+        },
+        transaction) == 1;
 
     private const string Select = "SELECT request_id, is_on, change, asked_at, author FROM quorum_maintenance";
 

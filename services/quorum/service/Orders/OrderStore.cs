@@ -1,7 +1,8 @@
 using System.Data.Common;
 using System.Text.Json;
-using Dapper;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Json;
+using Quorate.Hosting.Sql;
 
 namespace Quorate.Quorum.Service.Orders;
 
@@ -18,12 +19,15 @@ internal sealed class OrderStore(DbConnection connection, DbTransaction? transac
             FROM quorum_maintenance WHERE request_id = @requestId LIMIT 1
             """,
             new { requestId }, transaction) is { } record
-            ? new KnownOrder(record.Content, record.Answer is null ? null : JsonSerializer.Deserialize<CommandAnswered>(record.Answer, JsonSerializerOptions.Web))
+            ? new KnownOrder(
+                record.Content,
+                record.Answer is null ? null : JsonSerializer.Deserialize(record.Answer, ContractJson.Default.CommandAnswered))
             : null;
 
     public Task AddAsync(CommandAnswered answer, string content, DateTimeOffset now) => connection.ExecuteAsync(
         "INSERT INTO quorum_restraint (request_id, asked_at, content, answer) VALUES (@RequestId, @now, @content, @Answer)",
-        new { answer.RequestId, now = now.ToUnixTimeMilliseconds(), content, Answer = JsonSerializer.Serialize(answer, JsonSerializerOptions.Web) }, transaction);
+        new { answer.RequestId, now, content, Answer = JsonSerializer.Serialize(answer, ContractJson.Default.CommandAnswered) },
+        transaction);
 
     /// <summary>Counts one that was asked again as new, where the oldest are forgotten.</summary>
     public Task KeepAsync(string requestId, DateTimeOffset now) => connection.ExecuteAsync(

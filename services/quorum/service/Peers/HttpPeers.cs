@@ -11,7 +11,7 @@ internal sealed class HttpPeers(QuorateOptions options, TimeProvider time, ILogg
 {
     public const string Route = "/silence";
 
-    private readonly ReplicaClient _client = new(options);
+    private readonly ReplicaClient _client = new(options, PeerJson.Default);
     private readonly Dictionary<Uri, OutageLog> _refusals =
         options.QuorumAddresses().Distinct().ToDictionary(url => url, url => new OutageLog(logger, $"Asking {url}", time));
 

@@ -1,6 +1,8 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Files;
+using Quorate.Hosting.Json;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core;
 
@@ -12,7 +14,7 @@ internal sealed class PositionFile(string directory) : IPositionFile
 {
     private const string Name = "arbiter.json";
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
+    private static readonly JsonTypeInfo<ArbiterPoint> Json = ContractJson.Default.ArbiterPoint;
 
     /// <summary>True when something is remembered beyond this process.</summary>
     public bool IsKept => directory.Length > 0;
@@ -36,7 +38,7 @@ internal sealed class PositionFile(string directory) : IPositionFile
                 return default;
             }
 
-            ArbiterSight read = ArbiterSight.Of(JsonSerializer.Deserialize<ArbiterPoint>(File.ReadAllBytes(FullName), Json));
+            ArbiterSight read = ArbiterSight.Of(JsonSerializer.Deserialize(File.ReadAllBytes(FullName), Json));
             return read.Era > 0 ? read : throw Unusable("it contains no database position");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException)

@@ -112,7 +112,8 @@ internal sealed class FenceRecorder(
         [.. ends.Voted.Where(fence => _recorded.GetValueOrDefault(fence.Node) != VersionOf(fence)).Union(ends.Unstored)];
 
     private CompletedFence ReadFile() =>
-        JsonSerializer.Deserialize<CompletedFence>(File.ReadAllText(options.PairFenceFile)) ?? throw new JsonException("the file is empty");
+        JsonSerializer.Deserialize(File.ReadAllText(options.PairFenceFile), PairFenceJson.Default.CompletedFence)
+        ?? throw new JsonException("the file is empty");
 
     private async Task<bool> RecordAsync(IQuorumTransaction work, CompletedFence fence)
     {

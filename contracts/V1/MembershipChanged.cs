@@ -1,8 +1,9 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// The full membership, published by the quorum service for each generation and repeated once per lease time. Receivers keep the highest
-/// generation. Each node appears once, with its newest incarnation; older incarnations have ended.
+/// The full membership, published by the quorum service for each generation and repeated at least every 30 s, or once per lease
+/// time if that is longer. Receivers keep the highest generation. Each node appears once, with its newest incarnation; older
+/// incarnations have ended.
 /// </summary>
 public sealed record MembershipChanged : IEvent
 {

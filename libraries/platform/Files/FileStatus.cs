@@ -20,6 +20,7 @@ public readonly partial record struct FileStatus(ulong Device, ulong Inode, ulon
     private const int NoFollow = 0x100;
     private const uint BasicFields = 0x7ff;
     private const int NoSuchFile = 2;
+    private const int WriteAccess = 2;
     private const int KindMask = 0xf000;
     private const int KindDirectory = 0x4000;
     private const int KindRegular = 0x8000;
@@ -58,6 +59,9 @@ public readonly partial record struct FileStatus(ulong Device, ulong Inode, ulon
         return Look(file, "", EmptyPath, BasicFields, out NativeStatus status) == 0 ? From(status) : throw SystemError.Last();
     }
 
+    /// <summary>False if the path is missing, forbidden or on a read-only file system. It writes nothing.</summary>
+    internal static bool IsWritable(string path) => Access(path, WriteAccess) == 0;
+
     private static FileStatus From(in NativeStatus status) => new(
         ((ulong)status.DeviceMajor << 32) | status.DeviceMinor,
         status.Inode,
@@ -73,6 +77,9 @@ public readonly partial record struct FileStatus(ulong Device, ulong Inode, ulon
 
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Look(SafeFileHandle file, string path, int flags, uint mask, out NativeStatus status);
+
+    [LibraryImport("libc", EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Access(string path, int mode);
 
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct NativeStatus

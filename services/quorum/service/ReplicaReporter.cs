@@ -15,11 +15,22 @@ internal sealed class ReplicaReporter(
 {
     private const int ReportsPerTtl = 3;
 
-    /// <summary>Schedulers trust a report for at least 5 s. While all is well, reports up to this far apart keep the status fresh.</summary>
-    private static readonly TimeSpan QuietIntervalMax = TimeSpan.FromSeconds(2);
+    /// <summary>Schedulers trust a report for at least 5 s. While all is well, reports are up to this far apart.</summary>
+    private static readonly TimeSpan QuietIntervalMax = TimeSpan.FromSeconds(3);
+
+    /// <summary>The status is fresh for as long after the reading that a report confirms. The next is due when that is this old.</summary>
+    private static readonly TimeSpan ReadingAgeMax = TimeSpan.FromSeconds(3.5);
+
+    private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(10);
 
     private TimeSpan _interval;
     private ArbiterSeen? _previous;
+    private long _previousAt;
+
+    /// <summary>The time until a report without news is due.</summary>
+    private TimeSpan QuietLeft => _previous?.Status?.DatabaseAgeMilliseconds is not { } age ? TimeSpan.Zero
+        : new[] { QuietIntervalMax, timing.Current.Ttl, ReadingAgeMax - TimeSpan.FromMilliseconds(age) }.Min()
+            - time.GetElapsedTime(_previousAt);
 
     public Task PublishAsync(FenceCheckReport? fenceCheck, CancellationToken cancellation) =>
         bus.TryPublishAsync(view.Seen(options.Replica) with { Status = Status(), FenceCheck = fenceCheck }, cancellation);
@@ -27,7 +38,7 @@ internal sealed class ReplicaReporter(
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
     public Task RunAsync(CancellationToken stoppingToken) =>
-        new PeriodicLoop(time).RunAsync(ReportAsync, token => Task.Delay(_interval, time, token), stoppingToken);
+        new PeriodicLoop(time).RunAsync(ReportAsync, PauseAsync, stoppingToken);
 
     private async Task ReportAsync(CancellationToken cancellation)
     {
@@ -37,15 +48,21 @@ internal sealed class ReplicaReporter(
             _interval = timing.Current.Ttl / ReportsPerTtl;
         }
 
-        // Each report is a replicated write to one queue per process, so a short lease omits every second one that has no news.
+        // Each report is delivered to every replica and scheduler, so a short lease omits most of those that have no news.
         ArbiterSeen report = view.Seen(options.Replica) with { Status = Status() };
-        bool isOmitted = _interval * 2 <= QuietIntervalMax && _previous is not null && IsRoutine(_previous) && IsRoutine(report)
-            && (_previous.Era, _previous.Stored?.Generation) == (report.Era, report.Stored?.Generation);
-        _previous = !isOmitted && await bus.TryPublishAsync(report, cancellation) ? report : null;
+        if (_previous is null || !IsRoutine(_previous) || !IsRoutine(report) || QuietLeft <= TimerResolution
+            || (_previous.Era, _previous.Stored?.Generation) != (report.Era, report.Stored?.Generation))
+        {
+            _previousAt = time.GetTimestamp();
+            _previous = await bus.TryPublishAsync(report, cancellation) ? report : null;
+        }
     }
 
+    private Task PauseAsync(CancellationToken cancellation) =>
+        Task.Delay(QuietLeft is var left && left > TimerResolution && left < _interval ? left : _interval, time, cancellation);
+
     private static bool IsRoutine(ArbiterSeen report) =>
-        report is { IsTrusted: true, Status: { DatabaseAgeMilliseconds: not null, Extensions.Count: 0 } };
+        report is { IsTrusted: true, IsTooSlowForLeases: false, Status: { DatabaseAgeMilliseconds: not null, Extensions.Count: 0 } };
 
     private ReplicaStatus Status()
     {

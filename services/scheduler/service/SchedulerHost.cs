@@ -95,7 +95,7 @@ public static class SchedulerHost
         services.AddAlerts();
         services.AddAlertTargets(builder.Configuration);
         services.AddSingleton<Availability.AvailabilityQuery>();
-        services.AddHostedService<MembershipRequest>();
+        services.AddSingleton<MembershipRequest>().AddHostedService(static provider => provider.GetRequiredService<MembershipRequest>());
         AddStatus(services);
         services.AddHostedService<SharedQueueGate>();
         services.AddRedundancy();
@@ -120,7 +120,7 @@ public static class SchedulerHost
         services.AddSingleton<ConfigurationChange>();
         services.AddSingleton<EditPreview>().AddSingleton<AgentReview>();
         services.AddSingleton<ConfigurationDifferences>();
-        services.AddSingleton<EvaluationSignals>();
+        services.AddSingleton<EvaluationSignals>().AddSingleton<Calm>();
         services.AddSingleton<ArbiterLooks>();
         services.AddSingleton<DecisionWriter>();
         services.AddSingleton<IFailureMessages, RowFailures>();

@@ -42,6 +42,30 @@ public sealed class When_the_membership_is_republished
         await running;
     }
 
+    [Fact]
+    public async Task After_30_s_without_a_change_it_goes_out_every_30_s()
+    {
+        (ReplicaView view, Recorder bus, SteppedTime time) = (new(), new(), new());
+        using CancellationTokenSource stop = new();
+        using MembershipRepublisher republisher = new(new(Timing), view, bus, time);
+        Show(view, generation: 1);
+        Task running = republisher.RunAsync(stop.Token);
+        await time.NextTimerAsync();
+        List<double> pauses = [];
+
+        for (TimeSpan lead = await time.NextTimerAsync(); pauses.Count < 12; lead = await time.NextTimerAsync())
+        {
+            time.Advance(lead);
+            TimeSpan pause = await time.NextTimerAsync();
+            time.Advance(pause);
+            pauses.Add((lead + pause).TotalSeconds);
+        }
+
+        Assert.Equal([.. Enumerable.Repeat(3.0, 10), 30, 30], pauses);
+        await stop.CancelAsync();
+        await running;
+    }
+
     private static void Show(ReplicaView view, long generation) =>
         view.Show(ArbiterState.New, new() { Generation = generation, IsQuorate = true, Votes = 1, VotesNeeded = 1, Nodes = [] }, []);
 

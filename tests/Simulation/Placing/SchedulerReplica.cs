@@ -54,12 +54,14 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         _transitions = new ServiceTransitions(Machine, configuration, _looks, _signals, progress, _speed, time, Log<ServiceTransitions>());
         _reports = new ReportedEvents(new InventoryComparison(progress), _transitions, _looks, time, Log<ReportedEvents>());
         _attributes = new AttributeHub(_store, configuration, this, _signals, time, Log<AttributeHub>());
+        Calm calm = new(time);
         PlanApplier applier = new(_store, _transitions, this, _looks, _signals);
         EvaluationLoader loader = new(configuration, new QuorateOptions { Successors = _world.HasSuccessors });
         _loops =
         [
-            new Evaluator(_store, loader, _transitions, applier, this, _signals, _looks, _speed, Timing, time, Log<Evaluator>()).RunAsync,
-            new DeadlineTicker(_store, _transitions, _looks, progress, Timing, time, Log<DeadlineTicker>()).RunAsync,
+            new Evaluator(_store, loader, _transitions, applier, this, _signals, _looks, _speed, Timing, calm, time, Log<Evaluator>())
+                .RunAsync,
+            new DeadlineTicker(_store, _transitions, _looks, progress, Timing, calm, time, Log<DeadlineTicker>()).RunAsync,
             new CommandSweep(_store, _looks, time, Log<CommandSweep>(), Inline).RunAsync,
             _ => cluster.SendOutboxAsync(Life),
         ];

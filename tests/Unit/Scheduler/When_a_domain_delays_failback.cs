@@ -27,6 +27,19 @@ public sealed class When_a_domain_delays_failback
     }
 
     [Fact]
+    public void No_sweep_is_omitted_until_the_service_has_moved()
+    {
+        Cluster cluster = Waiting();
+        TimeSpan span = TimeSpan.FromSeconds(30);
+
+        Pass(cluster, seconds: 45);
+        bool lastsBefore = Standstill.Lasts(cluster.Placement, span);
+        Pass(cluster, seconds: 15);
+
+        Assert.Equal((false, true), (lastsBefore, Standstill.Lasts(cluster.Placement, span)));
+    }
+
+    [Fact]
     public void The_delay_begins_again_when_the_node_returns_again()
     {
         Cluster cluster = Waiting();

@@ -67,7 +67,7 @@ internal sealed class Unfencing(SessionParts parts, NodeName node, Incarnation i
         if (Pending() is not { } pending)
         {
             Report(null);
-            if (lease.NewestAnswer is not { HasUnfencing: true })
+            if (lease.NewestAnswer is not { HasUnfencing: true } answer || answer.ConfigurationDigest == _wanted?.Digest)
             {
                 await Task.WhenAny(changes).WaitAsync(cancellation);
             }

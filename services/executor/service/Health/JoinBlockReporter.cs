@@ -18,6 +18,7 @@ internal sealed class JoinBlockReporter : BackgroundService
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly SessionParts _parts;
+    private readonly ChangeSignal _blocked = new();
     private volatile string? _reason;
     private string? _raised;
     private long _pause;
@@ -33,7 +34,14 @@ internal sealed class JoinBlockReporter : BackgroundService
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new PeriodicLoop(_parts.Clock) { PausesFirst = true }.EveryAsync(PollInterval, _ => ReportAsync(), stoppingToken);
+        new PeriodicLoop(_parts.Clock) { PausesFirst = true }.RunAsync(_ => ReportAsync(), PauseAsync, stoppingToken);
+
+    private async Task PauseAsync(CancellationToken cancellation)
+    {
+        Task blocked = _blocked.Next;
+        await (_reason is null && _raised is null ? blocked.WaitAsync(cancellation) : Task.CompletedTask);
+        await _parts.Clock.DelayAsync(PollInterval, cancellation);
+    }
 
     private Task ReportAsync()
     {
@@ -54,6 +62,7 @@ internal sealed class JoinBlockReporter : BackgroundService
         if (report.BlocksJoining)
         {
             _reason = PlainText.Shorten(PlainText.Line(string.Join("; ", report.Reasons)), TextLengthMax);
+            _blocked.Raise();
         }
     }
 }

@@ -1,4 +1,5 @@
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Files;
 using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Health;
@@ -12,8 +13,8 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
     /// <summary>Higher than <see cref="FreeBytesMin"/>, so that services do not fail back to a disk that is still nearly full.</summary>
     private const int FreeBytesToRecover = 512 * 1024;
 
-    /// <summary>A full or read-only disk shows without a flush, so a healthy one is flushed only in every fifth round.</summary>
-    private const int RoundsPerFlush = 5;
+    /// <summary>A full or read-only disk shows without a write, so a healthy one is written only in every fifth round.</summary>
+    private const int RoundsPerWrite = 5;
 
     private long _rounds;
 
@@ -30,11 +31,13 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
     private async Task CheckAsync(CancellationToken cancellation)
     {
         bool hadFailed = health.Problems?.Any(problem => problem.Check == Check) == true;
-        bool flushes = _rounds++ % RoundsPerFlush == 0 || hadFailed;
+        bool writes = _rounds++ % RoundsPerWrite == 0 || hadFailed;
+        HashSet<ulong?> flushed = [];
         string? reason = null;
         foreach (string directory in directories)
         {
-            reason ??= await ProbeAsync(directory, hadFailed ? FreeBytesToRecover : FreeBytesMin, flushes, cancellation);
+            int bytes = hadFailed ? FreeBytesToRecover : FreeBytesMin;
+            reason ??= await ProbeAsync(directory, () => Probe(directory, bytes, writes, flushed), cancellation);
         }
 
         if (reason is null)
@@ -48,9 +51,9 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
         }
     }
 
-    private async Task<string?> ProbeAsync(string directory, int bytes, bool flushes, CancellationToken cancellation)
+    private async Task<string?> ProbeAsync(string directory, Func<string?> run, CancellationToken cancellation)
     {
-        Task<string?> probe = Task.Run(() => Probe(directory, bytes, flushes), cancellation);
+        Task<string?> probe = Task.Run(run, cancellation);
         try
         {
             return await probe.WaitAsync(HungAfter, cancellation);
@@ -62,11 +65,17 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
         }
     }
 
-    private static string? Probe(string directory, int bytes, bool flushes)
+    /// <remarks>Directories on one file system share a flush; <paramref name="flushed"/> has the devices of this round.</remarks>
+    private static string? Probe(string directory, int bytes, bool writes, HashSet<ulong?> flushed)
     {
         const int NoSpace = 28;
         try
         {
+            if (!writes && FileStatus.IsWritable(directory) && new DriveInfo(directory).AvailableFreeSpace >= FreeBytesToRecover)
+            {
+                return null;
+            }
+
             using FileStream file = new(Path.Combine(directory, "disk-check"), new FileStreamOptions
             {
                 Mode = FileMode.Create,
@@ -76,7 +85,7 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
                 PreallocationSize = bytes,
             });
             file.WriteByte(0);
-            file.Flush(flushToDisk: flushes);
+            file.Flush(flushToDisk: writes && flushed.Add(FileStatus.Of(directory)?.Device));
             return null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

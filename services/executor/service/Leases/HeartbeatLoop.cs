@@ -10,7 +10,7 @@ using Quorate.Hosting.Timing;
 namespace Quorate.Executor.Service.Leases;
 
 /// <summary>
-/// Sends the heartbeats of one incarnation on both paths, takes their answers, and tells the inventory on admission and every ttl.
+/// Sends the heartbeats of one incarnation on both paths, takes their answers, and offers the inventory on admission and every ttl.
 /// Nothing here waits for an agent, a broker or a slow replica.
 /// </summary>
 internal sealed class HeartbeatLoop(
@@ -298,7 +298,8 @@ internal sealed class HeartbeatLoop(
         long now = parts.Clock.Now;
         if (state.IsAdmitted && now - _lastInventory >= (long)state.Ttl.TotalMilliseconds)
         {
-            TellInventory();
+            Volatile.Write(ref _lastInventory, now);
+            reporter.RepeatInventory();
         }
 
         _busWorksSince = parts.Bus.IsAlive ? _busWorksSince ?? now : null;

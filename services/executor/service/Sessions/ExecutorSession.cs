@@ -5,6 +5,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Clones;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Leases;
+using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Service.Clones;
 using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Exports;
@@ -48,7 +49,7 @@ internal sealed class ExecutorSession : IDisposable
         _actors = new(_work, CreateActor);
         _unfencing = new(parts, _greeting.Node, Incarnation, _lease);
         _reports = new(_greeting.Node, parts.Messages, service => _store.Find(service)?.Order.Epoch ?? 0, parts.Clock);
-        _reporter = new(parts, _greeting, _lease, Inventory, _reports);
+        _reporter = new(parts, _greeting, _lease, Inventory, _reports, () => _store.All.Any(InventoryRhythm.IsUnsettled));
         _heartbeats = new(parts, _greeting, _lease, _reporter, firstLease, reason => EndIncarnation(reason, isQuorumLost: false));
         FactStore facts = new(_store, _work.Gate, _actors.Find, _heartbeats.TellAgain);
         _recorder = new(parts, _work, _store, facts, _actors, _heartbeats);

@@ -18,6 +18,10 @@ internal sealed record IncidentChanges
     /// <summary>For how many consecutive rounds each condition has held.</summary>
     public ImmutableDictionary<string, int> Rounds { get; init; } = [];
 
+    /// <summary>True if each problem belongs to an incident, and no change waits for more rounds.</summary>
+    public bool IsSettled(IEnumerable<FindingView> problems) => Rounds.IsEmpty && Events.IsEmpty
+        && Open.SelectMany(incident => incident.Keys).ToHashSet().IsSupersetOf(problems.Select(FindingCodes.KeyOf));
+
     /// <param name="cluster">The status, with its findings.</param>
     /// <param name="open">As stored.</param>
     /// <param name="now">The time.</param>

@@ -21,8 +21,11 @@ internal sealed class SharedQueueGate(
 
     private bool _wasCutOff;
 
+    /// <summary>A scheduler whose confirmation is fresh is not cut off.</summary>
+    private TimeSpan Pause => recorder.FreshFor is var fresh && fresh > Round && !_wasCutOff ? fresh : Round;
+
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new PeriodicLoop(time) { PausesFirst = true }.RunAsync(CheckAsync, ct => Task.Delay(Round, time, ct), stoppingToken);
+        new PeriodicLoop(time) { PausesFirst = true }.RunAsync(CheckAsync, ct => Task.Delay(Pause, time, ct), stoppingToken);
 
     private async Task CheckAsync(CancellationToken ct)
     {

@@ -19,7 +19,7 @@ namespace Quorate.Scheduler.Service.Deadlines;
 /// <remarks>While no operation is pending it checks once per sweep, for deadlines that a failed replica left.</remarks>
 internal sealed class DeadlineTicker(
     ISchedulerStore store, ServiceTransitions transitions, ArbiterLooks looks, OperationProgress progress, SchedulerTiming timing,
-    TimeProvider time, ILogger<DeadlineTicker> logger) : BackgroundService
+    Calm calm, TimeProvider time, ILogger<DeadlineTicker> logger) : BackgroundService
 {
     private const int BatchMax = 1000;
 
@@ -31,6 +31,8 @@ internal sealed class DeadlineTicker(
 
     /// <summary>Completes when this replica sets a deadline. Null unless the last check found no pending operation.</summary>
     private Task? _idleUntil;
+
+    private long? _idleAt;
 
     public Task RunAsync(CancellationToken ct) => new PeriodicLoop("Checking operation deadlines", time, logger)
     {
@@ -44,8 +46,13 @@ internal sealed class DeadlineTicker(
 
     private async Task CheckAsync(CancellationToken ct)
     {
+        if (_idleUntil is { IsCompleted: false } && calm.HasLastedSince(_idleAt))
+        {
+            return;
+        }
+
         Task deadlineSet = progress.DeadlineSet.Next;
-        _idleUntil = null;
+        (_idleUntil, _idleAt) = (null, time.GetTimestamp());
         _idleUntil = await store.RunAsync(TickAsync, ct) ? null : deadlineSet;
     }
 
@@ -63,6 +70,7 @@ internal sealed class DeadlineTicker(
         {
             return false;
         }
+        calm.Disturb();
         List<ServiceName> due = [.. (await work.ReadOverdueAsync(time.GetUtcNow())).Select(service => service.Record)
             .Where(record => !progress.IsInProgress(record) && !progress.AwaitsSlowCommits(record)
                 && !ResendPacing.AwaitsBacklog(record, pendingCount, time.GetUtcNow()))

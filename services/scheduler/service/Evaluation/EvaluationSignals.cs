@@ -65,7 +65,10 @@ internal sealed class EvaluationSignals(TimeProvider time, TaskCreationOptions c
         bool isSweep = sweepIn <= TimeSpan.Zero || !await _wakeup.WaitAsync(raised, sweepIn, ct);
         lock (_lock)
         {
-            EvaluationRequest request = new([.. _services], _isMembershipNew, isSweep || _isSweep) { Traces = [.. _traces] };
+            EvaluationRequest request = new([.. _services], _isMembershipNew, isSweep || _isSweep)
+            {
+                Traces = [.. _traces], IsRoutine = !_isRaised,
+            };
             _services.Clear();
             _traces.Clear();
             _isMembershipNew = false;
@@ -94,4 +97,7 @@ internal sealed record EvaluationRequest(ImmutableArray<ServiceName> Services, b
 {
     /// <summary>The traces of what asked, in the order in which it did.</summary>
     public ImmutableArray<string> Traces { get; init; } = [];
+
+    /// <summary>True for a sweep without any signal.</summary>
+    public bool IsRoutine { get; init; }
 }

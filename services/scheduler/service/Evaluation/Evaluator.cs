@@ -19,7 +19,8 @@ namespace Quorate.Scheduler.Service.Evaluation;
 
 /// <summary>
 /// Places services: under the lock <c>evaluation</c> it loads one situation, lets the planner decide about all services the event
-/// concerns together, and applies the plan in one transaction (rule S12). A sweep every ttl finds what a lost hint left (rule S13).
+/// concerns together, and applies the plan in one transaction (rule S12). A sweep finds what a lost hint left (rule S13).
+/// It runs every ttl, unless <see cref="Calm"/> and <see cref="Standstill"/> show that it would find nothing.
 /// </summary>
 internal sealed class Evaluator(
     ISchedulerStore store,
@@ -31,6 +32,7 @@ internal sealed class Evaluator(
     ArbiterLooks looks,
     DatabaseSpeed speed,
     SchedulerTiming timing,
+    Calm calm,
     TimeProvider time,
     ILogger<Evaluator> logger) : BackgroundService
 {
@@ -51,6 +53,9 @@ internal sealed class Evaluator(
     private ImmutableSortedSet<ServiceName> _unplanned = [];
     private long _lockRaisedAt;
     private bool _hasWaitingMoves;
+
+    /// <summary>When the last evaluation began, if it was a sweep that found a <see cref="Standstill"/>.</summary>
+    private long? _idleAt;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
@@ -102,6 +107,12 @@ internal sealed class Evaluator(
 
     private async Task EvaluateAsync(EvaluationRequest request, CancellationToken ct)
     {
+        if (request.IsRoutine && calm.HasLastedSince(_idleAt) && looks.IsVerified(store.Sessions))
+        {
+            return;
+        }
+
+        _idleAt = null;
         try
         {
             for (int attempt = 1; ; attempt++)
@@ -128,10 +139,22 @@ internal sealed class Evaluator(
     }
 
     /// <summary>Most sweeps find nothing to do. Finding that out takes no lock and writes nothing.</summary>
-    private async Task<bool> IsIdleSweepAsync(EvaluationRequest request, CancellationToken ct) =>
-        request is { IsMembershipNew: false, Services.IsEmpty: true }
-        && await LoadAsync(request, ct) is { IsMembershipNew: false, IsConfigurationNew: false } input
-        && await DecideAsync(input, request) is [];
+    private async Task<bool> IsIdleSweepAsync(EvaluationRequest request, CancellationToken ct)
+    {
+        long began = time.GetTimestamp();
+        if (request is not { IsMembershipNew: false, Services.IsEmpty: true }
+            || await LoadAsync(request, ct) is not { IsMembershipNew: false, IsConfigurationNew: false } input
+            || await DecideAsync(input, request) is not [])
+        {
+            calm.Disturb();
+            return false;
+        }
+
+        bool lasts = calm.HasSettled && !_hasWaitingMoves && input.Newest.IsQuorate
+            && Standstill.Lasts(input.Situation(time.GetUtcNow()), Calm.Interval);
+        _idleAt = lasts ? began : null;
+        return true;
+    }
 
     private async Task<bool> TryEvaluateLockedAsync(EvaluationRequest request, CancellationToken ct)
     {

@@ -7,7 +7,7 @@ using Quorate.Scheduler.Service.Evaluation;
 namespace Quorate.Scheduler.Service.Events;
 
 /// <summary>Rings when an event was written, by whichever replica. A hint: whoever waits for it looks again after a while all the same (rule S13).</summary>
-internal sealed class EventBell(IDatabase database, TimeProvider time, ILogger<EventBell> logger) : BackgroundService
+internal sealed class EventBell(IDatabase database, Calm calm, TimeProvider time, ILogger<EventBell> logger) : BackgroundService
 {
     private static readonly TimeSpan ListenAgainAfter = TimeSpan.FromSeconds(2);
 
@@ -43,6 +43,7 @@ internal sealed class EventBell(IDatabase database, TimeProvider time, ILogger<E
     private void Ring()
     {
         _outage.Succeeded();
+        calm.Disturb();
         _wakeup.Raise();
     }
 }

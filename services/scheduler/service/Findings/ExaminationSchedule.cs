@@ -18,6 +18,9 @@ internal sealed class ExaminationSchedule(DoctorQuery doctor, TimeProvider time)
     private string? _digest;
     private int _restlessRounds;
 
+    /// <summary>False while the next round has something to continue or to collect.</summary>
+    public bool IsIdle => _running == Task.CompletedTask && _restlessRounds == 0;
+
     /// <summary>Call once per round. It throws the failure of the previous examination.</summary>
     public Task StepAsync(ClusterView cluster, Examination? stored, CancellationToken ct)
     {

@@ -17,10 +17,13 @@ namespace Quorate.Scheduler.Service.Findings;
 /// <remarks>Only the first working scheduler by name does so, because two with different views would undo each other's alerts.</remarks>
 internal sealed class FindingMonitor(
     StatusQuery status, FindingStore store, ExaminationSchedule examinations, ConfirmationStore confirmations, QuorumReports reports,
-    IDatabase database, QuorateOptions options, TimeProvider time, ILogger<FindingMonitor> logger) : BackgroundService, IGaugeSource
+    IDatabase database, QuorateOptions options, Calm calm, TimeProvider time, ILogger<FindingMonitor> logger)
+    : BackgroundService, IGaugeSource
 {
     private volatile FindingView[] _problems = [];
     private IncidentChanges _changes = IncidentChanges.None;
+    private string[] _conditions = [];
+    private long? _idleAt;
 
     public ImmutableArray<MetricDefinition> Gauges => [MetricCatalogue.Finding];
 
@@ -48,9 +51,10 @@ internal sealed class FindingMonitor(
         try
         {
             await using DbConnection connection = await database.OpenAsync(ct);
-            string? first = (await confirmations.ReadSchedulersAsync(connection, ct)).Where(one => one.State == ComponentState.Up)
-                .Select(scheduler => scheduler.Name).Min(StringComparer.Ordinal);
-            if (reports.IsComplete && (first ?? options.Replica) == options.Replica)
+            string[] working = [.. (await confirmations.ReadSchedulersAsync(connection, ct)).Where(one => one.State == ComponentState.Up)
+                .Select(scheduler => scheduler.Name).Order(StringComparer.Ordinal)];
+            Follow([.. working, .. status.Conditions()]);
+            if (reports.IsComplete && working.FirstOrDefault(options.Replica) == options.Replica)
             {
                 return false;
             }
@@ -61,12 +65,29 @@ internal sealed class FindingMonitor(
         }
         catch (Exception failure) when (failure is DbException or TimeoutException)
         {
+            calm.Disturb();
             return false;
         }
     }
 
+    private void Follow(string[] conditions)
+    {
+        if (!conditions.SequenceEqual(_conditions))
+        {
+            calm.Disturb();
+        }
+
+        _conditions = conditions;
+    }
+
     private async Task RecordAsync(CancellationToken ct)
     {
+        if (calm.HasLastedSince(_idleAt))
+        {
+            return;
+        }
+
+        (long began, _idleAt) = (time.GetTimestamp(), null);
         ClusterView cluster = await status.ReadAsync(checksBrokers: false, ct);
         _problems = [.. (cluster.Findings ?? []).Where(Severity.IsProblem)];
         Dictionary<string, string> stored = await store.ReadAllAsync(ct);
@@ -92,5 +113,6 @@ internal sealed class FindingMonitor(
         _changes = _changes.After(cluster, open, now, examination?.Describes(cluster) == true);
         await store.RecordAsync(_changes, stored.GetValueOrDefault(FindingStore.Incidents, ""), ct);
         await examinations.StepAsync(cluster, examination, ct);
+        _idleAt = examinations.IsIdle && _changes.IsSettled(_problems) ? began : null;
     }
 }

@@ -6,6 +6,7 @@ using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Core.Redundancy;
+using Quorate.Scheduler.Service.Status;
 
 namespace Quorate.Scheduler.Service.Redundancy;
 
@@ -13,7 +14,7 @@ namespace Quorate.Scheduler.Service.Redundancy;
 /// <remarks>Nothing here needs the bus. The local report is read even while an exchange with the database hangs.</remarks>
 internal sealed class RedundancyMonitor(
     ReportFile file, ControlPlaneChecks checks, ProblemStore problems, IDatabase database, QuorateOptions options, TimeProvider time,
-    ILogger<RedundancyMonitor> logger) : BackgroundService
+    ConfirmationRecorder recorder, ILogger<RedundancyMonitor> logger) : BackgroundService
 {
     public static readonly TimeSpan Round = TimeSpan.FromSeconds(5);
 
@@ -79,7 +80,8 @@ internal sealed class RedundancyMonitor(
         await using (DbConnection connection = await database.OpenAsync(ct))
         {
             _observed = [.. ofBrokers, .. await checks.InDatabaseAsync(connection, server, ct)];
-            var (reports, alerted) = await _store.ExchangeAsync(connection, new(options.Replica, server, _observed), ct);
+            var (reports, alerted) =
+                await _store.ExchangeAsync(connection, new(options.Replica, server, _observed), isRenewed: recorder.Age < Round, ct);
             _history = _history.After(reports, alerted);
             _changes = _changes.After(_history.All(), alerted);
             foreach ((string scheduler, long renewal) in _history.Obsolete())

@@ -14,14 +14,16 @@ internal sealed class ReportStore
     private string? _written = "";
 
     /// <summary>Renews this scheduler's report, then reads all reports and the alerted problems, in one round trip.</summary>
+    /// <remarks>With <paramref name="isRenewed"/>, a confirmation has renewed the report, and only a change is written.</remarks>
     public async Task<(List<(SchedulerReport, long)> Reports, List<ProblemView> Alerted)> ExchangeAsync(
-        DbConnection connection, SchedulerReport own, CancellationToken ct)
+        DbConnection connection, SchedulerReport own, bool isRenewed, CancellationToken ct)
     {
         string? document = own is { Server: null, Observed: [] } ? null : JsonSerializer.Serialize(own, SchedulerJson.Options);
         string write = (document, document == _written) switch
         {
             (null, true) => "",
             (null, false) => "DELETE FROM scheduler_report WHERE scheduler = @Scheduler;",
+            (_, true) when isRenewed => "",
             (_, true) => "UPDATE scheduler_report SET renewal = renewal + 1 WHERE scheduler = @Scheduler;",
             (_, false) => """
                 INSERT INTO scheduler_report (scheduler, renewal, document) VALUES (@Scheduler, 1, @document)

@@ -25,6 +25,7 @@ internal sealed class ConfirmationStore(IDatabase database, QuorateOptions optio
     private string IsValid => $"{Clock} BETWEEN confirmed_at AND expires_at";
 
     /// <summary>Stores a confirmation. Returns false if the stored membership is of another generation.</summary>
+    /// <remarks>It also renews this scheduler's report, which then needs no commit of its own.</remarks>
     public async Task<bool> WriteAsync(DbConnection connection, Confirmation confirmation, TimeSpan now, CancellationToken ct) =>
         await connection.ExecuteAsync(new CommandDefinition(
             $"""
@@ -34,7 +35,10 @@ internal sealed class ConfirmationStore(IDatabase database, QuorateOptions optio
             FROM scheduler_membership, (SELECT {Clock} AS at) AS clock WHERE id = 1 AND generation = @Generation
             ON CONFLICT (scheduler) DO UPDATE
             SET confirmed_at = excluded.confirmed_at, expires_at = excluded.expires_at, knows_clones_at = excluded.knows_clones_at,
-                knows_successors_at = excluded.knows_successors_at
+                knows_successors_at = excluded.knows_successors_at;
+            UPDATE scheduler_report SET renewal = renewal + 1 WHERE scheduler IN (
+                SELECT scheduler FROM scheduler_report WHERE scheduler = @Replica{database.Dialect.ForUpdateSkipLocked})
+                AND EXISTS (SELECT 1 FROM scheduler_membership WHERE id = 1 AND generation = @Generation)
             """,
             new
             {
@@ -44,7 +48,7 @@ internal sealed class ConfirmationStore(IDatabase database, QuorateOptions optio
                 age = (long)(now - confirmation.At).TotalMilliseconds,
                 remaining = (long)(confirmation.ExpiresAt - now).TotalMilliseconds,
             },
-            cancellationToken: ct)) == 1;
+            cancellationToken: ct)) > 0;
 
     /// <summary>Records the time since the last confirmation of any scheduler, if all have expired.</summary>
     public Task NoteGapAsync(DbConnection connection, CancellationToken ct) => connection.ExecuteAsync(new CommandDefinition(

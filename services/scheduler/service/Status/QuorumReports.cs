@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Service.Evaluation;
 
 namespace Quorate.Scheduler.Service.Status;
 
@@ -28,11 +29,17 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
     public TimeSpan Now => time.GetElapsedTime(_startedAt);
 
     /// <summary>False until every running replica has had time to report.</summary>
-    public bool IsComplete => Now > timing.Sweep;
+    public bool IsComplete => Now > timing.Sweep + (ValidMin / 5);
 
     /// <summary>The newest confirmation that has not expired; null if there is none.</summary>
     public Confirmation? Newest => _reports.Values.Select(report => report.Confirmation).OfType<Confirmation>()
         .Where(confirmation => confirmation.ExpiresAt > Now).MaxBy(confirmation => confirmation.At);
+
+    /// <summary>The confirmation of the first replica by name that has a valid one. All schedulers receive it at the same time.</summary>
+    public Confirmation? Leading => _reports.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => pair.Value.Confirmation)
+        .FirstOrDefault(confirmation => confirmation?.ExpiresAt > Now);
+
+    public Wakeup Arrived { get; } = new(time, Wakeup.OnThreadPool);
 
     /// <summary>True when replicas report, and none of them can use the database.</summary>
     public bool AllLackDatabase => _reports.Values.Where(report => Now - report.At <= report.ValidFor).ToList() is [_, ..] current
@@ -60,6 +67,8 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
                 _reports = _reports.Remove(_reports.MinBy(pair => pair.Value.At).Key);
             }
         }
+
+        Arrived.Raise();
     }
 
     /// <summary>How long confirmations have been arriving without a gap; zero if none is valid.</summary>

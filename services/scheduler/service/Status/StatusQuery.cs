@@ -27,6 +27,15 @@ internal sealed class StatusQuery(
 
     public async Task<DoctorView> FindingsAsync(CancellationToken ct) => Severity.Summarize((await ReadAsync(ct)).Findings ?? []);
 
+    /// <summary>The part of the status that comes from memory, in a form that shows a change.</summary>
+    public IEnumerable<string> Conditions() =>
+    [
+        .. reports.Replicas().Select(replica => $"{replica.Name} {replica.State}"),
+        .. reports.ExtendedNodes().Select(node => node.Value),
+        .. monitor.Current.All().Select(problem => $"{Problems.KeyOf(problem)} {problem.Severity}"),
+        .. health.SelectMany(part => part.Degradations),
+    ];
+
     /// <summary>A check of the brokers logs in to each. Without one, their problems are those of the last periodic check.</summary>
     public async Task<ClusterView> ReadAsync(bool checksBrokers, CancellationToken ct)
     {

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Hosting.Timing;
 using Quorate.Scheduler.Service;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Tests.Integration.Engines;
@@ -17,7 +18,9 @@ public sealed class When_the_cluster_is_calm(RealEngines servers) : IClassFixtur
     public void Rounds_are_omitted_only_after_an_idle_one_and_for_a_limited_time()
     {
         ManualTimeProvider time = new();
-        Calm calm = new(time);
+        Alarm alarm = new(time);
+        alarm.Arm();
+        Calm calm = new(alarm, time);
         long early = time.GetTimestamp();
         time.Advance(Calm.Settling);
         long idle = time.GetTimestamp();
@@ -28,12 +31,17 @@ public sealed class When_the_cluster_is_calm(RealEngines servers) : IClassFixtur
         idle = time.GetTimestamp();
         calm.Disturb();
         Assert.False(calm.HasLastedSince(idle));
+        time.Advance(Calm.Settling);
+        Assert.True(calm.HasSettled);
+        alarm.Raise();
+        Assert.False(calm.HasSettled);
     }
 
     [Fact]
     public async Task A_change_without_an_event_ends_it_and_confirmations_continue()
     {
         await using SchedulerCluster cluster = await StartAsync();
+        cluster.First.Services.GetRequiredService<Alarm>().Arm();
         Calm calm = cluster.First.Services.GetRequiredService<Calm>();
         await ConfirmUntilAsync(cluster, "it is calm", () => calm.HasSettled);
         ConfirmationRecorder recorder = cluster.First.Services.GetRequiredService<ConfirmationRecorder>();

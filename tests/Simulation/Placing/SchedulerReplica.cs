@@ -6,6 +6,7 @@ using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Service;
 using Quorate.Scheduler.Service.Api;
@@ -54,7 +55,11 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         _transitions = new ServiceTransitions(Machine, configuration, _looks, _signals, progress, _speed, time, Log<ServiceTransitions>());
         _reports = new ReportedEvents(new InventoryComparison(progress), _transitions, _looks, time, Log<ReportedEvents>());
         _attributes = new AttributeHub(_store, configuration, this, _signals, time, Log<AttributeHub>());
-        Calm calm = new(time);
+
+        // No alarm or notification reaches it, so the rare sweeps must find whatever another replica has left.
+        Alarm alarm = new(time);
+        alarm.Arm();
+        Calm calm = new(alarm, time);
         PlanApplier applier = new(_store, _transitions, this, _looks, _signals);
         EvaluationLoader loader = new(configuration, new QuorateOptions { Successors = _world.HasSuccessors });
         _loops =

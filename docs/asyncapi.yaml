@@ -876,7 +876,7 @@ operations:
     action: send
     channel:
       $ref: '#/channels/MembershipChangedEvent'
-    summary: The full membership, published by the quorum service for each generation and repeated once per lease time. Receivers keep the highest generation. Each node appears once, with its newest incarnation; older incarnations have ended.
+    summary: The full membership, published by the quorum service for each generation and repeated at least every 30 s, or once per lease time if that is longer. Receivers keep the highest generation. Each node appears once, with its newest incarnation; older incarnations have ended.
   MessageRaisedEvent:
     action: send
     channel:
@@ -1753,7 +1753,7 @@ components:
             replica: replica in words
     MembershipChangedEvent:
       name: MembershipChanged
-      summary: The full membership, published by the quorum service for each generation and repeated once per lease time. Receivers keep the highest generation. Each node appears once, with its newest incarnation; older incarnations have ended.
+      summary: The full membership, published by the quorum service for each generation and repeated at least every 30 s, or once per lease time if that is longer. Receivers keep the highest generation. Each node appears once, with its newest incarnation; older incarnations have ended.
       contentType: application/vnd.masstransit+json
       payload:
         type: object
@@ -4805,7 +4805,7 @@ components:
       - votes
       - votesNeeded
       - nodes
-      description: The full membership, published by the quorum service for each generation and repeated once per lease time. Receivers keep the highest generation. Each node appears once, with its newest incarnation; older incarnations have ended.
+      description: The full membership, published by the quorum service for each generation and repeated at least every 30 s, or once per lease time if that is longer. Receivers keep the highest generation. Each node appears once, with its newest incarnation; older incarnations have ended.
     MessageRaised:
       type: object
       properties:

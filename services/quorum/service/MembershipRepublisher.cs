@@ -39,7 +39,8 @@ internal sealed class MembershipRepublisher(
     private async Task WaitUntilDueAsync(CancellationToken cancellation)
     {
         TimeSpan interval = timing.Current.RepublishInterval;
-        using (time.CreateTimer(Repeat, null, (IsCalm && interval < CalmInterval ? CalmInterval : interval) - OutboxLead, Timeout.InfiniteTimeSpan))
+        interval = IsCalm && interval < CalmInterval ? CalmInterval : interval;
+        using (time.CreateTimer(Repeat, null, interval - OutboxLead, Timeout.InfiniteTimeSpan))
         {
             _due = await view.Announcements.Reader.ReadAsync(cancellation);
         }

@@ -2,7 +2,7 @@
 #
 #   docker compose -f compose.yaml -f compose.ha.yaml -f compose.patroni.yaml up --detach
 #
-# An existing database becomes the first primary. For a running cluster, follow docs/control-plane.md.
+# An existing database becomes the first primary. For a running cluster, follow docs/development/engines.md.
 
 x-container: &container
   dns_opt: ["timeout:1", "attempts:1"]

@@ -1,6 +1,6 @@
 namespace Quorate.Contracts;
 
-/// <summary>Whether a service has been seen to work since its last start or change. See docs/checks.md.</summary>
+/// <summary>Whether a service has been seen to work since its last start or change. See docs/recovery.md.</summary>
 public static class CheckResult
 {
     /// <summary>Some resource has not passed a check yet.</summary>

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
-/// <summary>The state of a service, stored and sent as text. See docs/states.md.</summary>
+/// <summary>The state of a service, stored and sent as text. See docs/status.md.</summary>
 [JsonConverter(typeof(LowerCaseEnumConverter<ServiceState>))]
 public enum ServiceState
 {

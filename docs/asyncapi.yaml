@@ -3371,7 +3371,7 @@ components:
             - severity
             - check
             - text
-            description: One entry of the list of findings. See docs/findings.md.
+            description: One entry of the list of findings. See docs/status.md.
           description: All problems and notes, with causes before their effects; only together with ControlPlane.
       required:
       - name
@@ -3432,7 +3432,7 @@ components:
             - severity
             - check
             - text
-            description: One entry of the list of findings. See docs/findings.md.
+            description: One entry of the list of findings. See docs/status.md.
           description: The most severe first.
       required:
       - status

@@ -206,7 +206,7 @@ internal static class ConfigurationMessages
 
         new(CatalogueMessage.RecoveryPolicyUnknown, Warning, Configuration,
             "<element>: this recovery policy is unknown; restart is used", ["Element"],
-            "The value of recovery must be restart, relocate, disable or restart-disable.",
+            "The value of recovery must be restart, restart-disable, restart-from-failed, relocate or disable.",
             "Use one of these values, or omit the attribute for restart."),
 
         new(CatalogueMessage.DependencyUnknown, Error, Configuration,

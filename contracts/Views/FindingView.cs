@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>One entry of the list of findings. See docs/findings.md.</summary>
+/// <summary>One entry of the list of findings. See docs/status.md.</summary>
 public sealed record FindingView
 {
     /// <summary><c>critical</c>, <c>warning</c>, <c>note</c> or <c>ok</c>.</summary>

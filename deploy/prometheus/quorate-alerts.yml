@@ -1,6 +1,6 @@
 # Prometheus alert rules for Quorate. Add this file to rule_files, and scrape every process of a cluster in one job.
 # A rule pages for an outage. While a scheduler can judge that, the rule takes the severity of its finding.
-# The rules need no adjustment to the lease time or the size of the cluster. See observability.md and runbooks.md in the manual.
+# The rules need no adjustment to the lease time or the size of the cluster. See monitoring.md and runbooks.md in the manual.
 groups:
   - name: quorate-services
     rules:

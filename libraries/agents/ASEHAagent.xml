@@ -1,6 +1,6 @@
 <resource-type name="ASEHAagent">
   <summary>A Sybase ASE database server.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="sybaseASE" replaced-by="ASEHAagent">
     <map attribute="sybase_home" />
     <map attribute="sybase_ase" />

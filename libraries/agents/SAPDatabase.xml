@@ -1,6 +1,6 @@
 <resource-type name="SAPDatabase">
   <summary>The database of an SAP system, controlled through the SAP host tools.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="SAPDatabase" replaced-by="SAPDatabase" />
   <attribute name="SID" is="primary unique required" default="" />
   <attribute name="DIR_EXECUTABLE" default="" />

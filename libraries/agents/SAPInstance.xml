@@ -1,6 +1,6 @@
 <resource-type name="SAPInstance">
   <summary>One instance of an SAP system.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="SAPInstance" replaced-by="SAPInstance" />
   <attribute name="InstanceName" is="primary unique required" default="" />
   <attribute name="DIR_EXECUTABLE" default="" />

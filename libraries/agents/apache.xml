@@ -1,7 +1,7 @@
 <resource-type name="apache">
   <summary>An Apache HTTP server with its own configuration.</summary>
   <tested>Apache 2.4</tested>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="apache" replaced-by="apache">
     <join first="server_root" with="/" rest="config_file" to="configfile" />
     <map attribute="httpd_options" to="options" />

@@ -2,7 +2,7 @@
   <summary>An HTTP request, a TCP connection or a command that shows whether the service responds.</summary>
   <run class="group" />
   <tested>nginx 1.22</tested>
-  <note>See [Checks](checks.md#request-checks).</note>
+  <note>See [Checks](recovery.md#request-checks).</note>
   <attribute name="name" is="primary unique" />
   <attribute name="http" is="reconfigurable" />
   <attribute name="tcp" is="reconfigurable" />

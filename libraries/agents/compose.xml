@@ -2,7 +2,7 @@
   <summary>A Compose project, on Docker or Podman.</summary>
   <run class="ocf" provider="quorate" type="compose" />
   <tested>Compose 1.29 and 2.26, podman-compose 1.0</tested>
-  <note>See [Containers as services](container-services.md).</note>
+  <note>See [Containers](daemons.md#containers).</note>
   <attribute name="name" is="primary unique" />
   <attribute name="directory" is="required" />
   <attribute name="files" />

@@ -2,7 +2,7 @@
   <summary>A Docker or Podman container.</summary>
   <run class="ocf" provider="quorate" type="container" />
   <tested>Docker 20.10, Podman 4.3</tested>
-  <note>See [Containers as services](container-services.md).</note>
+  <note>See [Containers](daemons.md#containers).</note>
   <attribute name="name" is="primary unique" />
   <attribute name="image" is="required" />
   <attribute name="options" />

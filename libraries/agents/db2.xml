@@ -1,6 +1,6 @@
 <resource-type name="db2">
   <summary>An IBM Db2 instance.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="db2" replaced-by="db2">
     <map attribute="instance" />
     <map attribute="dblist" />

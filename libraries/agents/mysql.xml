@@ -1,7 +1,7 @@
 <resource-type name="mysql">
   <summary>A MySQL server with its own configuration.</summary>
   <tested>MariaDB 10.11</tested>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="mysql" replaced-by="mysql">
     <map attribute="config_file" to="config" />
     <map attribute="mysqld_options" to="additional_parameters" />

@@ -1,7 +1,7 @@
 <resource-type name="named">
   <summary>A BIND name server with its own configuration.</summary>
   <tested>BIND 9.18</tested>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="named" replaced-by="named">
     <map attribute="config_file" to="named_config" />
     <map attribute="named_options" to="named_options" />

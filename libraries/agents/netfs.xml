@@ -10,6 +10,7 @@
     <fixed parameter="fstype" value="nfs" />
     <fixed parameter="force_unmount" value="false" />
   </run>
+  <tested>Linux NFS server and client</tested>
   <note>`fstype` is `nfs` (default), `nfs4` or `cifs`. The default `options` are `sync,hard,noac,nosharecache`, or `guest` for CIFS. Checks
     work as for `fs`. A stop aborts requests to a silent NFS server, and kills only with `force_unmount`.</note>
   <attribute name="name" is="primary" />

@@ -1,7 +1,7 @@
 <resource-type name="openldap">
   <summary>An OpenLDAP server with its own configuration.</summary>
   <tested>OpenLDAP 2.5</tested>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="slapd" replaced-by="openldap">
     <map attribute="config_file" to="config" />
     <map attribute="url_list" to="services" />

@@ -1,6 +1,6 @@
 <resource-type name="oracledb" references-max="1">
   <summary>An Oracle database with its listener.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="oracle" replaced-by="oracledb">
     <map attribute="name" to="sid" />
     <map attribute="home" />

@@ -1,6 +1,6 @@
 <resource-type name="oradg">
   <summary>An Oracle Data Guard primary or standby instance.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="quorate" type="oradg" />
   <attribute name="name" is="primary" />
   <attribute name="user" is="required" />

@@ -1,6 +1,6 @@
 <resource-type name="orainstance">
   <summary>An Oracle database instance, optionally with listeners.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="oracle" replaced-by="orainstance">
     <map attribute="name" to="sid" />
     <map attribute="home" />

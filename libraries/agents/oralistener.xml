@@ -1,6 +1,6 @@
 <resource-type name="oralistener">
   <summary>An Oracle listener.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="oralsnr" replaced-by="oralistener">
     <map attribute="name" to="listener" />
     <map attribute="home" />

@@ -1,7 +1,7 @@
 <resource-type name="postgres-8">
   <summary>A PostgreSQL server with its own configuration.</summary>
   <tested>PostgreSQL 15</tested>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="heartbeat" type="pgsql" replaced-by="postgres">
     <map attribute="config_file" to="config" />
     <map attribute="config_file" to="pgdata" part="directory" />

@@ -1,7 +1,7 @@
 <resource-type name="samba">
   <summary>A Samba server with its own configuration.</summary>
   <tested>Samba 4.17</tested>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="quorate" type="samba" />
   <attribute name="name" is="primary unique" />
   <attribute name="config_file" default="/etc/samba/smb.conf" />

@@ -1,7 +1,7 @@
 <resource-type name="smb">
   <summary>A Samba server, the older type.</summary>
   <tested>Samba 4.17</tested>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="quorate" type="smb" />
   <attribute name="name" is="primary unique" />
   <attribute name="workgroup" default="LINUXCLUSTER" />

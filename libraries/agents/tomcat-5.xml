@@ -1,7 +1,7 @@
 <resource-type name="tomcat-5">
   <summary>A Tomcat 5 servlet container with its own configuration.</summary>
   <tested>Tomcat 10.1</tested>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="quorate" type="tomcat">
     <fixed parameter="version" value="5" />
   </run>

@@ -1,7 +1,7 @@
 <resource-type name="tomcat-6">
   <summary>A Tomcat 6 servlet container with its own configuration.</summary>
   <tested>Tomcat 10.1</tested>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="quorate" type="tomcat">
     <fixed parameter="version" value="6" />
   </run>

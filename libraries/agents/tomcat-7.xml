@@ -1,6 +1,6 @@
 <resource-type name="tomcat-7">
   <summary>A Tomcat 7 servlet container with its own configuration.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="quorate" type="tomcat">
     <fixed parameter="version" value="7" />
   </run>

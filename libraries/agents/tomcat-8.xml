@@ -1,6 +1,6 @@
 <resource-type name="tomcat-8">
   <summary>A Tomcat 8 servlet container with its own configuration.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="quorate" type="tomcat">
     <fixed parameter="version" value="8" />
   </run>

@@ -1,6 +1,6 @@
 <resource-type name="tomcat-9">
   <summary>A Tomcat 9 servlet container with its own configuration.</summary>
-  <note>See [Daemons and databases](daemons.md).</note>
+  <note>See [Daemons](daemons.md#the-types-of-rgmanager).</note>
   <run class="ocf" provider="quorate" type="tomcat">
     <fixed parameter="version" value="9" />
   </run>

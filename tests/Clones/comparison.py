@@ -1,4 +1,4 @@
-"""Compares what the agent saw in one step. Each name that is counted in `listed` is a row of the table in docs/clones.md."""
+"""Compares what the agent saw in one step. Each name that is counted in `listed` is a row in docs/development/compatibility.md."""
 
 import re
 from collections import Counter

@@ -1,4 +1,4 @@
-"""Runs one recording agent under Pacemaker and under Quorate, and fails on a difference that docs/clones.md does not list."""
+"""Runs one recording agent under Pacemaker and under Quorate, and fails on a difference that docs/development/compatibility.md lacks."""
 
 import argparse
 import json

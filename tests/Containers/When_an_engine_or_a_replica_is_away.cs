@@ -1,6 +1,6 @@
 namespace Quorate.Tests.Containers;
 
-/// <summary>Source: docs/outages.md: a short outage stops no service, and what was asked meanwhile is done afterwards.</summary>
+/// <summary>Source: docs/control-plane.md: a short outage stops no service, and what was asked meanwhile is done afterwards.</summary>
 [Collection(ContainersCollection.Name)]
 public sealed class When_an_engine_or_a_replica_is_away(ContainerCluster cluster)
 {

@@ -103,12 +103,12 @@ def _follow_documents(scene: Scene) -> None:
     scene.judge.expect(
         "the README's command",
         lambda: None if re.search(r"service:web +\| started +\| beta", rows := console.type(query)) else rows, ANSWER_SECONDS_MAX)
-    for statement in _blocks("docs/saga.md", "SELECT"):
-        say(console.run(f"{_blocks('docs/saga.md', 'psql')[0].strip()} --set ON_ERROR_STOP=1", stdin=statement))
-    (requests,) = _blocks("docs/saga.md", "curl")
+    for statement in _blocks("docs/queries.md", "FROM quorate."):
+        say(console.run(f"{_blocks('docs/queries.md', 'psql')[0].strip()} --set ON_ERROR_STOP=1", stdin=statement))
+    (requests,) = _blocks("docs/queries.md", "curl")
     state, pending, history = json.loads(console.run(f"({requests}) | jq --slurp"))
     if (state["owner"], pending, history[-1]["to"]) != ("beta", [], "started"):
-        raise Failure(f"the requests of saga.md returned {state}, {pending} and {history}")
+        raise Failure(f"the requests of queries.md returned {state}, {pending} and {history}")
 
 
 def _blocks(page: str, word: str) -> list[str]:

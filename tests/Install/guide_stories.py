@@ -46,7 +46,7 @@ def play(testbed: Testbed, package: Path) -> None:
     """Kept machines are a pair already."""
     if not testbed.servers[0].succeeds("test -e /etc/quorate/setup/cluster.json"):
         _copy_package(testbed, package)
-        _follow(testbed, "guide-pair.md", FENCE_VALUES)
+        _follow(testbed, "two-machines.md", FENCE_VALUES)
         if testbed.fence_device.switched_off != ["beta"]:
             raise Failure(f"the drill switched off {testbed.fence_device.switched_off}")
     postgresql_story.Story(testbed).play()

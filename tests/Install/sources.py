@@ -10,10 +10,10 @@ RUNNER = ("test", "scripts/test-*", "scripts/containers.sh")
 _FURTHER_FILES = {
     "alert_story": (f"{BED}/rolls.py", f"{BED}/roll_stories.py"),
     "ansible_stories": (f"{BED}/playbooks.py", f"{BED}/ansible"),
-    "bus_stories": ("README.md", "docs/saga.md"),
+    "bus_stories": ("README.md", "docs/queries.md"),
     "clone_stories": (f"{BED}/clone_*.py", f"{BED}/databases.py", f"{BED}/pacemaker.py"),
-    "guests.nfs": ("docs/guide-nfs.md",),
-    "guide_stories": (f"{BED}/unit_stories.py", f"{BED}/postgresql_story.py", "docs/guide-daemon.md", "docs/guide-pair.md",
+    "guests.nfs": ("docs/nfs.md",),
+    "guide_stories": (f"{BED}/unit_stories.py", f"{BED}/postgresql_story.py", "docs/guide-daemon.md", "docs/two-machines.md",
                       "docs/guide-postgresql.md"),
     "host_stories": ("docs/containers.md",),
     "package_story": (f"{BED}/package_trial.py", f"{BED}/debian_packages.py"),

@@ -10,7 +10,7 @@ public static class ClusterSchema
     private const string Logging = "each Quorate process takes its log level from the setting Logging:LogLevel:Default";
     private const string OtherDaemon = "it configures a daemon that is not part of Quorate";
     private const string EventScripts = "event scripts are not run; use <dependencies> for placement, and for notifications use alerts "
-        + "(a webhook or script, docs/alerts.md) or the events on the message bus (docs/automation.md)";
+        + "(a webhook or script, docs/monitoring.md) or the events on the message bus (docs/automation.md)";
 
     /// <summary>The attributes that any resource in a service may have.</summary>
     public static ImmutableArray<string> TreeAttributes { get; } =

@@ -68,7 +68,7 @@ public static class ArbiterAcceptance
             ResultCode.Again, null,
             $"failsafe may still extend the leases of {string.Join(", ", missing.Keys)}. Make sure that these quorum replicas run and "
                 + $"reach the database, then retry: {ReplicaSet.Of(missing.Values.SelectMany(set => set.Ids))}. "
-                + "If they are permanently gone, see docs/outages.md");
+                + "If they are permanently gone, see docs/backup.md");
 
     /// <summary>
     /// True for an incarnation that has not ended and that no time ends: it may run what the forgotten time placed on it, which the rows of the

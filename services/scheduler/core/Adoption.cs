@@ -4,7 +4,7 @@ using Quorate.Scheduler.Core.Placement.Rules;
 
 namespace Quorate.Scheduler.Core;
 
-/// <summary>Takes over a copy of a service that runs outside cluster control. See <c>docs/migration.md</c>.</summary>
+/// <summary>Takes over a copy of a service that runs outside cluster control. See <c>docs/adoption.md</c>.</summary>
 internal static class Adoption
 {
     /// <summary>Makes the copy's node the owner of a service that has none.</summary>

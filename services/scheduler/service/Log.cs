@@ -112,12 +112,12 @@ internal static partial class Log
     [LoggerMessage(EventId = 1240, Level = LogLevel.Warning,
         Message = "Cannot create the SQL views in schema quorate: {Error}. Services and the HTTP API are unaffected. "
             + "If a privilege is missing, run as the database administrator: "
-            + "CREATE SCHEMA quorate AUTHORIZATION \"{User}\"; then restart a scheduler (docs/sql.md)")]
+            + "CREATE SCHEMA quorate AUTHORIZATION \"{User}\"; then restart a scheduler (docs/queries.md)")]
     public static partial void ViewsNotMade(this ILogger logger, string error, string user);
 
     [LoggerMessage(EventId = 1241, Level = LogLevel.Information,
         Message = "No privilege to create the role quorate_reader. To allow SQL read access, run as the database administrator: "
-            + "CREATE ROLE quorate_reader NOLOGIN; then restart a scheduler (docs/sql.md)")]
+            + "CREATE ROLE quorate_reader NOLOGIN; then restart a scheduler (docs/queries.md)")]
     public static partial void ReaderRoleMissing(this ILogger logger);
 
     [LoggerMessage(EventId = 1242, Level = LogLevel.Information, Message = "Cannot check the sessions of SQL readers: {Error}")]

@@ -4,7 +4,7 @@ using Quorate.Tests.EndToEnd.Labs;
 
 namespace Quorate.Tests.EndToEnd.Failover;
 
-/// <summary>Source: docs/dependencies.md, docs/maintenance.md and docs/requirements.md. The steps share one lab.</summary>
+/// <summary>Source: docs/placement.md, docs/maintenance.md and docs/requirements.md. The steps share one lab.</summary>
 [Trait("Level", "2")]
 public sealed class When_services_stop_and_start_in_order : IDisposable
 {

@@ -3,7 +3,7 @@ using Quorate.Tests.EndToEnd.Labs;
 
 namespace Quorate.Tests.EndToEnd.Failover;
 
-/// <summary>Source: docs/node-health.md and docs/lease.md. The steps share one lab because starting it takes longest.</summary>
+/// <summary>Source: docs/recovery.md and docs/lease.md. The steps share one lab because starting it takes longest.</summary>
 [Trait("Run", "long")]
 [Trait("Story", "three/disk-full")]
 public sealed class When_the_owner_becomes_unhealthy : IDisposable

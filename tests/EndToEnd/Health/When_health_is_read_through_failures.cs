@@ -96,7 +96,7 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
 
         ProcessRun[] runs = await Task.WhenAll(
             _lab.QuorateAsync("status"), _lab.QuorateAsync("why", "web"), _lab.QuorateAsync("wait", "web", "--timeout", "0"));
-        string manual = await File.ReadAllTextAsync(Path.Combine(Lab.Root, "docs", "sql.md"));
+        string manual = await File.ReadAllTextAsync(Path.Combine(Lab.Root, "docs", "queries.md"));
         string query = manual.Split("Services that should run and do not")[1].Split("```sql")[1].Split("```")[0];
         Assert.Matches("service:web +started +n1 +unknown .* n1 is lost", runs[0].Output);
         Assert.Matches("^Health: +unknown: n1 is lost", runs[1].Output);

@@ -7,7 +7,7 @@ namespace Quorate.Tests.EndToEnd.Outages;
 
 /// <summary>
 /// A joining node makes a queue, and the broker loses its power in that moment. A replicated queue so young would be forgotten, and with
-/// it all that its senders send; whatever was in this one is asked again. Source: docs/outages.md.
+/// it all that its senders send; whatever was in this one is asked again. Source: docs/control-plane.md.
 /// </summary>
 [Collection(SharedLabCollection.Name)]
 [Trait("Level", "2")]

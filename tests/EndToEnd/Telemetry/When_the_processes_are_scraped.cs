@@ -66,7 +66,7 @@ public sealed partial class When_the_processes_are_scraped(When_the_processes_ar
 
     [Fact]
     public void Together_they_have_the_metrics_that_are_documented() => Assert.Equal(
-        Documented().Matches(File.ReadAllText(Path.Combine(Lab.Root, "docs", "observability.md"))).Select(row => row.Groups[1].Value).Order(StringComparer.Ordinal),
+        Documented().Matches(File.ReadAllText(Path.Combine(Lab.Root, "docs", "monitoring.md"))).Select(row => row.Groups[1].Value).Order(StringComparer.Ordinal),
         story.Pages.Values.SelectMany(page => page.Types.Keys).Distinct().Order(StringComparer.Ordinal));
 
     [Fact]

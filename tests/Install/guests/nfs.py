@@ -137,12 +137,12 @@ def nfsexport(cluster: Cluster) -> None:
 
 
 def nfsguide(cluster: Cluster) -> None:
-    """The commands of docs/guide-nfs.md lead from empty disks to a client that outlasts a power loss."""
+    """The commands of docs/nfs.md lead from empty disks to a client that outlasts a power loss."""
     machines = {guest.name: guest for guest in (*cluster.guests, cluster.client)}
     cluster.configure("")
     values = "ALPHA={alpha} BETA={beta} ADDRESS={files} CLIENTS=".format(**GUEST_ADDRESSES) + NETWORK
     output = guide.follow(
-        "guide-nfs.md", values, lambda name, script: machines[name].run(script, seconds=INSTALL_SECONDS),
+        "nfs.md", values, lambda name, script: machines[name].run(script, seconds=INSTALL_SECONDS),
         lambda name: machines[name].switch_off())
     check("the client reads both lines", "written on beta\nwritten on alpha" in output)
     cluster.await_service("files", cluster.alpha)

@@ -8,7 +8,7 @@ using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Hosting;
 
-/// <summary>A process that starts while the broker is away works once it is there, however long that takes. Source: docs/outages.md.</summary>
+/// <summary>A process that starts while the broker is away works once it is there, however long that takes. Source: docs/control-plane.md.</summary>
 public sealed class When_a_bus_starts(RealEngines engines) : IClassFixture<RealEngines>
 {
     private readonly ManualTimeProvider _time = new();

@@ -10,7 +10,7 @@ using Quorate.Tests.Integration.Guard;
 
 namespace Quorate.Tests.Integration.Hosting;
 
-/// <summary>Source: docs/observability.md, Logs.</summary>
+/// <summary>Source: docs/monitoring.md, Logs.</summary>
 public sealed class When_a_program_writes_its_log
 {
     private const string Time = @"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z ";

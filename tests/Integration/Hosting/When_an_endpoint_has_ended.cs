@@ -8,7 +8,7 @@ using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Hosting;
 
-/// <summary>The transport's loop of reconnecting may end for good while the process lives. Source: docs/outages.md.</summary>
+/// <summary>The transport's loop of reconnecting may end for good while the process lives. Source: docs/control-plane.md.</summary>
 public sealed class When_an_endpoint_has_ended(RealEngines engines) : IClassFixture<RealEngines>
 {
     private readonly ManualTimeProvider _time = new();

@@ -13,7 +13,7 @@ using Quorate.Tests.Integration.Scheduler;
 
 namespace Quorate.Tests.Integration.Redundancy;
 
-/// <summary>Source: docs/status.md and docs/alerts.md. The test takes the part of quorate-repair.</summary>
+/// <summary>Source: docs/status.md and docs/monitoring.md. The test takes the part of quorate-repair.</summary>
 [Trait("Level", "2")]
 public sealed class When_the_control_plane_has_problems(RealEngines engines) : IClassFixture<RealEngines>, IDisposable
 {

@@ -5,7 +5,7 @@ using Quorate.Tests.Integration.Engines;
 
 namespace Quorate.Tests.Integration.Scheduler;
 
-/// <summary>Commands whose message is under way are left to it. Source: DESIGN 3, S13; docs/outages.md.</summary>
+/// <summary>Commands whose message is under way are left to it. Source: DESIGN 3, S13; docs/control-plane.md.</summary>
 public abstract class When_a_copy_waits_in_the_outbox(RealEngines? servers) : A_scheduler(servers)
 {
     /// <summary>While the broker is away each further copy would only make the outbox longer.</summary>

@@ -10,7 +10,7 @@ using Quorate.Tests.Integration.Engines;
 
 namespace Quorate.Tests.Integration.Scheduler;
 
-/// <summary>Source: docs/sql.md: what a role that may only read sees of the cluster, and what it cannot do.</summary>
+/// <summary>Source: docs/queries.md: what a role that may only read sees of the cluster, and what it cannot do.</summary>
 [Trait("Level", "2")]
 public sealed class When_others_read_by_SQL(RealEngines servers) : A_scheduler(servers), IClassFixture<RealEngines>
 {
@@ -255,7 +255,7 @@ public sealed class When_others_read_by_SQL(RealEngines servers) : A_scheduler(s
             folder = folder.Parent;
         }
 
-        return Path.Combine(folder?.FullName ?? ".", "docs", "sql.md");
+        return Path.Combine(folder?.FullName ?? ".", "docs", "queries.md");
     }
 
     internal static Func<EnginesUnderTest, Task> UseAsync(string setting) => engines =>
@@ -291,7 +291,7 @@ public sealed class When_others_read_by_SQL(RealEngines servers) : A_scheduler(s
         await command.ExecuteNonQueryAsync();
     }
 
-    /// <summary>As docs/sql.md says that such a user is made.</summary>
+    /// <summary>As docs/queries.md says that such a user is made.</summary>
     private async Task<NpgsqlConnection> ReaderAsync()
     {
         string name = $"viewer_{Guid.NewGuid():N}";

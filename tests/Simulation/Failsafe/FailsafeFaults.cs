@@ -105,7 +105,7 @@ internal sealed class FailsafeFaults(SimulatedCluster cluster, Faults faults, Op
         }
     }
 
-    /// <summary>The manual step of docs/outages.md, for a restored database that waits for replicas that no longer exist.</summary>
+    /// <summary>The manual step of docs/backup.md, for a restored database that waits for replicas that no longer exist.</summary>
     public void ForgetLeasesOfGoneReplicas(long after)
     {
         if (_world.Now < after || cluster.Arbiter.IsTrusted)

@@ -5,7 +5,7 @@ using Quorate.Cli;
 
 namespace Quorate.Tests.Unit.Cli;
 
-/// <summary>Source: docs/observability.md; a container's health check is the exit status of <c>quorate health</c>.</summary>
+/// <summary>Source: docs/monitoring.md; a container's health check is the exit status of <c>quorate health</c>.</summary>
 public sealed class When_a_programs_health_is_asked
 {
     [Theory]

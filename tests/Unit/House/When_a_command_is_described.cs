@@ -15,15 +15,26 @@ using Quorate.Scheduler.Service.Sagas;
 
 namespace Quorate.Tests.Unit.House;
 
-/// <summary>Names what a command of the catalogue still lacks, and generates docs/commands.md with <c>QUORATE_REWRITE=1</c>.</summary>
+/// <summary>Names what a command still lacks, and generates the end of docs/automation.md with <c>QUORATE_REWRITE=1</c>.</summary>
 public sealed class When_a_command_is_described
 {
-    private const string Introduction = """
-        # Commands for programs
+    private const string Marker = "<!-- The rest of this page is generated from the catalogue of commands. -->";
 
-        This generated page shows each command on the command line, over [HTTP and AMQP](automation.md), and in the
-        [.NET client](dotnet-client.md). A heading is the command's name in the history. Every command needs a [role](security.md#roles) that
-        permits it, and every message a `requestId`. [asyncapi.yaml](asyncapi.yaml) explains the fields, including the optional ones.
+    private const string Introduction = """
+        ## Commands
+
+        Each command does what [its command line](cli-reference.md) does, except that a drain returns as soon as the node is `draining`.
+        Every message needs a `requestId`, and [asyncapi.yaml](asyncapi.yaml) explains the optional fields.
+
+        | Command line | `POST /api/` | Message | .NET |
+        |---|---|---|---|
+        """;
+
+    private const string ResultCodes = """
+        ## Result codes
+
+        The codes and their texts are rgmanager's. `quorate` and the dashboard show -7 as "Service cannot be placed", because it also
+        stands for a lack of room or a rule on attributes.
         """;
 
     private static readonly ServiceStateMachine Machine = new();
@@ -79,17 +90,20 @@ public sealed class When_a_command_is_described
     [Fact]
     public async Task The_reference_has_every_command()
     {
-        string file = Path.Combine(Repository.Root, "docs", "commands.md");
+        string file = Path.Combine(Repository.Root, "docs", "automation.md");
         ILookup<string, Call> calls = await CallEveryMethodAsync();
 
-        var sections = CommandCatalogue.All.SelectMany(command => calls[command.Name].Take(1), Describe);
-        string page = string.Join("\n\n", sections.Prepend(Introduction)) + "\n";
+        var rows = CommandCatalogue.All.SelectMany(command => calls[command.Name].Take(1), Describe);
+        var codes = Enum.GetValues<ResultCode>().OrderDescending()
+            .Select(code => FormattableString.Invariant($"- `{(int)code}`: {ResultCodeText.Of(code)}"));
+        string prose = (await File.ReadAllTextAsync(file)).Split(Marker)[0] + Marker;
+        string page = string.Join('\n', [prose, "", Introduction, .. rows, "", ResultCodes, "", .. codes, ""]);
         if (Environment.GetEnvironmentVariable("QUORATE_REWRITE") == "1")
         {
             await File.WriteAllTextAsync(file, page);
         }
 
-        Assert.True(page == await File.ReadAllTextAsync(file), "docs/commands.md is out of date; run this test with QUORATE_REWRITE=1");
+        Assert.True(page == await File.ReadAllTextAsync(file), "docs/automation.md is out of date; run this with QUORATE_REWRITE=1");
     }
 
     private static IEnumerable<(string What, bool IsMet)> Needs(CommandDescription command, ICommand? message)
@@ -130,19 +144,10 @@ public sealed class When_a_command_is_described
             .Where(field => field.Value is not null && field.Key != "requestId");
         JsonObject body = new(fields.Select(field => KeyValuePair.Create(field.Key, field.Value?.DeepClone())));
         string arguments = command.Arguments.Count == 0 ? "" : $" with `{string.Join("`, `", command.Arguments)}`";
-        (string? help, string line) = command.Name == "stop"
-            ? ("Stop a service until a node joins or leaves, as in rgmanager.", "clusvcadm -s")
-            : (HelpOf(command), $"quorate {command.CommandLine}");
-        return $"""
-            ## {command.Name}
-
-            {help}
-
-            - Command line: `{line}`
-            - HTTP: `POST /{Uri.UnescapeDataString(CommandRoute.Of(call.Message).Path)}`{arguments}
-            - Message: `{command.Message.Name}`{(body.Count == 0 ? "" : $", such as `{body.ToJsonString()}`")}
-            - .NET: `{call.Method}`
-            """.Replace("service:", "", StringComparison.Ordinal);
+        string line = command.Name == "stop" ? "clusvcadm -s" : command.CommandLine;
+        string route = Uri.UnescapeDataString(CommandRoute.Of(call.Message).Path)["api/".Length..];
+        string message = $"`{command.Message.Name}`{(body.Count == 0 ? "" : $" `{body.ToJsonString()}`")}";
+        return $"| `{line}` | `{route}`{arguments} | {message} | `{call.Method}` |".Replace("service:", "", StringComparison.Ordinal);
     }
 
     /// <summary>The messages that the client's methods send, by command.</summary>

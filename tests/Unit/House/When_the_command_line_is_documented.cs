@@ -1,7 +1,9 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Reflection;
 using System.Text.RegularExpressions;
 using Quorate.Cli;
+using Quorate.Cli.Config;
 using Quorate.Cli.Demo;
 using Quorate.Cli.Faces;
 using Quorate.Cli.Help;
@@ -69,6 +71,32 @@ public sealed class When_the_command_line_is_documented
             examples.Any(example => example.CommandResult.Command == command), $"add an example of {command.Name} to CommandGroup.cs"));
     });
 
+    /// <summary>Lines with a variable of the shell are in the guides, which stories run.</summary>
+    [Fact]
+    public void Every_example_of_the_manual_parses()
+    {
+        Command root = new("quorate");
+        foreach (Command command in CommandLine.Subcommands.Concat(Admin().Subcommands).Select(entry => entry.Create()))
+        {
+            root.Add(command);
+        }
+
+        string[] examples =
+        [
+            .. from page in Directory.GetFiles(Path.Combine(Repository.Root, "docs"), "*.md").Append($"{Repository.Root}/README.md")
+               from block in File.ReadAllText(page).Split("```").Where((_, index) => index % 2 == 1)
+               from line in Regex.Matches(block, @"(?m)^ *quorate ([^$\n]*?)( +#.*| && ssh .*)?$")
+               select line.Groups[1].Value.Replace('"', ' ').Replace('\'', '"'),
+        ];
+
+        Assert.NotEmpty(examples);
+        Findings.AssertNone(
+            "Correct these examples.",
+            from line in examples
+            from error in root.Parse(ApplyCommand.WithDefaultWait([.. CommandLineParser.SplitCommandLine(line)])).Errors
+            select $"{line}: {error.Message}");
+    }
+
     private static string Index(Command[] commands) => "## Commands by task\n\n| Task | Commands |\n|---|---|\n" + string.Join('\n',
         from task in CommandGroup.All
         let links = task.Words.Select(word => commands.Any(one => one.Name == word) ? $"[{word}](#quorate-{word})" : word)
@@ -115,13 +143,14 @@ public sealed class When_the_command_line_is_documented
             .. command.Arguments.Select(Usage),
             .. Options(command).Where(option => common.Contains(Row(Usage(option), option))).Select(option => $"[{option.Name}]"),
         ];
+        string examples = string.Join('\n', OwnExamples(name, command));
         string[] paragraphs =
         [
             $"{(parent.Contains(' ') ? "###" : "##")} {name}",
             arguments.Length > 0 ? $"`{string.Join(' ', arguments)}`" : "",
             Text(command),
             string.Join('\n', Rows(command).Except(common)),
-            command.Action is null ? "" : $"```\n{string.Join('\n', OwnExamples(name, command))}\n```",
+            command.Action is null || examples == name ? "" : $"```\n{examples}\n```",
         ];
         return paragraphs.Where(paragraph => paragraph.Length > 0)
             .Concat(command.Subcommands.Where(child => !child.Hidden).SelectMany(child => Describe(name, child, common)));

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorate.Tests.Unit.House;
 
-/// <summary>Source: docs/architecture.md, "The machine service".</summary>
+/// <summary>Source: docs/development/architecture.md, "The machine service".</summary>
 public sealed class When_the_machine_service_is_arranged
 {
     [Theory]

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using Quorate.Cli.Messages;
 using Quorate.Contracts.Catalogue;
@@ -14,12 +13,13 @@ public sealed class When_the_messages_are_documented
     private const string Introduction = """
         # Messages
 
-        This page is generated from `contracts/Catalogue`. Messages 1 to 75 keep rgmanager's numbers and texts; Quorate's own start
-        at 1000. In logs, the number is the event id. `quorate messages` and `quorate explain 33` show the same entries offline.
+        `quorate explain NUMBER` prints the cause and the remedy of each message, and needs no cluster. Messages 1 to 75 keep rgmanager's
+        numbers and texts, and Quorate's own start at 1000. In logs, the number is the event id. This page is generated from
+        `contracts/Catalogue`.
 
-        Severities follow syslog: emergency, alert, critical, error, warning, notice, info. An alert needs immediate action.
-        Each entry gives the severity, the component and the cause, and then what to do.
+        ## Act at once
 
+        These messages have the severity emergency or alert.
         """;
 
     private static readonly string Document = Path.Combine(Repository.Root, "docs", "messages.md");
@@ -110,28 +110,28 @@ public sealed class When_the_messages_are_documented
 
     private static string Describe()
     {
-        StringBuilder text = new(Introduction.ReplaceLineEndings("\n"));
-        string row = MessageCatalogue.All.First(message => message.Headline.StartsWith("#34:", StringComparison.Ordinal)).Remedy;
-        string lockRemedy = MessageCatalogue.Of(CatalogueMessage.EvaluationLockFailed).Remedy;
-        string database = lockRemedy[..(lockRemedy.IndexOf('.', StringComparison.Ordinal) + 1)];
-        foreach (MessageDefinition message in MessageCatalogue.All)
-        {
-            text.Append($"\n## {Escaped(message.Headline)}\n\n");
-            text.Append($"{message.Severity} ({message.Component.ToString().ToLowerInvariant()}). {message.Cause}\n\n");
-            if (message.WhyImpossible is { } why)
-            {
-                text.Append($"**Obsolete:** {why}\n\n");
-            }
-
-            string remedy = message.Remedy.Replace(row, "See [Unreadable rows](#unreadable-rows).", StringComparison.Ordinal)
-                .Replace(database, "[Check the database](#database-errors).", StringComparison.Ordinal);
-            text.Append($"{remedy}\n");
-        }
-
-        text.Append($"\n## Database errors\n\n{database}\n\n## Unreadable rows\n\n{row}\n");
-        return text.ToString();
+        static bool IsUrgent(MessageDefinition message) => message.Severity is MessageSeverity.Emergency or MessageSeverity.Alert;
+        ILookup<bool, MessageDefinition> others = MessageCatalogue.All.Where(message => !IsUrgent(message))
+            .ToLookup(message => message.Number is > 1000 and < 1100);
+        string[] paragraphs =
+        [
+            Introduction,
+            .. MessageCatalogue.All.Where(IsUrgent)
+                .SelectMany(message => new[] { $"### {Escaped(message.Headline)}", message.Cause, message.Remedy }),
+            "## Other messages",
+            Table(others[false], "#"),
+            "## Configuration",
+            "`quorate validate` and the commands that change the configuration report these problems.",
+            Table(others[true], "Q"),
+        ];
+        return string.Join("\n\n", paragraphs) + "\n";
     }
 
-    /// <summary>The angle brackets of a template are no HTML.</summary>
-    private static string Escaped(string headline) => headline.Replace("<", "&lt;", StringComparison.Ordinal).Replace(">", "&gt;", StringComparison.Ordinal);
+    private static string Table(IEnumerable<MessageDefinition> messages, string prefix) =>
+        "| Number | Severity | Text |\n|---|---|---|\n" + string.Join('\n', messages.Select(message =>
+            $"| {prefix}{message.Number} | {message.Severity} | {Escaped(message.Template)} |"));
+
+    /// <summary>The angle brackets of a template are no HTML, and a bar ends no cell.</summary>
+    private static string Escaped(string headline) => headline.Replace("<", "&lt;", StringComparison.Ordinal)
+        .Replace(">", "&gt;", StringComparison.Ordinal).Replace("|", "\\|", StringComparison.Ordinal);
 }

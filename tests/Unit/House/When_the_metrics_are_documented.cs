@@ -4,10 +4,10 @@ using YamlDotNet.RepresentationModel;
 
 namespace Quorate.Tests.Unit.House;
 
-/// <summary>Source: issue 5, deliverable 7: docs/observability.md names every metric and no other, with what to alert on.</summary>
+/// <summary>Source: issue 5, deliverable 7: docs/monitoring.md names every metric and no other, with what to alert on.</summary>
 public sealed partial class When_the_metrics_are_documented
 {
-    private static readonly string Document = File.ReadAllText(Path.Combine(Repository.Root, "docs", "observability.md")).ReplaceLineEndings("\n");
+    private static readonly string Document = File.ReadAllText(Path.Combine(Repository.Root, "docs", "monitoring.md")).ReplaceLineEndings("\n");
 
     private static readonly Dictionary<string, (string Labels, string Unit)> Documented = Row().Matches(Document)
         .ToDictionary(row => row.Groups[1].Value, row => (row.Groups[2].Value.Trim(), row.Groups[3].Value.Trim()));

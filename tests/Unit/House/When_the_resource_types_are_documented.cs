@@ -1,10 +1,10 @@
-using System.Text;
+using System.Globalization;
 using Quorate.Model.Resources;
 
 namespace Quorate.Tests.Unit.House;
 
 /// <summary>
-/// docs/resource-types.md says of each type of rgmanager which agent runs it, which attribute becomes which parameter, and which stays behind.
+/// docs/resource-types.md gives the attributes, defaults and timeouts of each type.
 /// It is made from the rule files; <c>QUORATE_REWRITE=1</c> writes it anew.
 /// </summary>
 public sealed class When_the_resource_types_are_documented
@@ -12,16 +12,29 @@ public sealed class When_the_resource_types_are_documented
     private const string Introduction = """
         # Resource types
 
-        This page is generated from the rule files in `libraries/agents/`.
+        The types of rgmanager keep their names and attributes. To use any other OCF agent, write
+        `<ocf agent="heartbeat:nginx" name="web" configfile="/etc/nginx/nginx.conf"/>`. `quorate agents describe` prints the attributes of a
+        type or an agent. This page is generated from the [rule files](../libraries/agents/README.md), which also name each type's agent.
 
-        The types of rgmanager keep their names and attributes. Agents named `ocf:heartbeat` come from Debian's `resource-agents`;
-        those named `ocf:quorate` are shipped with Quorate. Each type's section explains its ignored attributes.
-        The last column names the real software that the tests run the type against. To use any other OCF agent, write
-        `<ocf agent="heartbeat:nginx" name="web" configfile="/etc/nginx/nginx.conf"/>`, and any init script is `<script file="/etc/init.d/x"/>`.
+        ## Attributes
 
-        "In place of" refers to the copy in `/usr/lib/ocf`. The replacement receives every attribute. If you put an agent of that name
-        in an earlier `--agents` directory, it runs instead, with the parameters in the third column, and the sections below do not apply.
+        The first attribute names the resource. Required ones are bold, and defaults are in parentheses. The last column names the real
+        software that the tests run the type against, if any. [cluster.conf](cluster-conf.md#services) has the attributes of services and
+        clones, which a `vm` takes too.
 
+        | Type | Attributes | Tested with |
+        |---|---|---|
+        """;
+
+    private const string Timeouts = """
+        ## Timeouts
+
+        These defaults are in seconds. The interval is that of the most frequent check. To change a value, give the resource an
+        [`<action>`](cluster-conf.md#resources), or run for example `quorate resource set web fs:web stop.timeout=5m status.interval=10s`.
+        A `systemd` unit has its own timeouts, and those of a daemon type grow to cover its `startup_wait` and `shutdown_wait`.
+
+        | Type | Start | Stop | Check interval |
+        |---|---|---|---|
         """;
 
     private static readonly string Document = Path.Combine(Repository.Root, "docs", "resource-types.md");
@@ -43,22 +56,17 @@ public sealed class When_the_resource_types_are_documented
 
     private static string Describe()
     {
-        StringBuilder text = new(Introduction.ReplaceLineEndings("\n") + "\n");
-        text.Append("| Type | Agent | Attribute: agent parameter | Ignored attributes | Tested with |\n|---|---|---|---|---|\n");
-        foreach (ResourceType type in ResourceTypeCatalog.BuiltIn.Types.OrderBy(type => type.Name, StringComparer.Ordinal))
-        {
-            text.Append($"| `{type.Name}` | {RunBy(type)} | {string.Join(", ", Becomes(type))} | {string.Join(", ", StaysBehind(type))} |");
-            text.Append($" {type.TestedWith ?? (type.Agent is { Class: AgentClass.Group } ? "" : "no real software")} |\n");
-        }
-
-        var sections = ResourceTypeCatalog.BuiltIn.Types.OrderBy(type => type.Name, StringComparer.Ordinal)
-            .GroupBy(type => string.Join("\n- ", Remarks(type)), type => type.Name).Where(section => section.Key.Length > 0);
-        foreach (var section in sections)
-        {
-            text.Append($"\n## {string.Join(", ", section)}\n\n- {section.Key}\n");
-        }
-
-        return text.ToString();
+        ResourceType[] types =
+        [
+            .. ResourceTypeCatalog.BuiltIn.Types.Where(type => type.Name is not ("service" or "clone"))
+                .OrderBy(type => type.Name, StringComparer.Ordinal),
+        ];
+        var attributes = types.Select(type => $"| `{type.Name}` | {string.Join(", ", Attributes(type))} | {type.TestedWith} |");
+        var timeouts = types.Where(type => type.Agent is not { Class: AgentClass.Group }).GroupBy(Times, type => $"`{type.Name}`")
+            .Select(same => $"| {string.Join(", ", same)} | {same.Key} |");
+        var sections = types.GroupBy(type => string.Join("\n- ", Remarks(type)), type => type.Name).Where(same => same.Key.Length > 0)
+            .Select(same => $"\n## {string.Join(", ", same)}\n\n- {same.Key}");
+        return string.Join('\n', [Introduction, .. attributes, "", Timeouts, .. timeouts, .. sections, ""]);
     }
 
     private static string[] Remarks(ResourceType type) =>
@@ -68,53 +76,21 @@ public sealed class When_the_resource_types_are_documented
         .. type.Parameters.Where(each => each.NoEffect is not null).Select(each => $"`{each.Name}` has no effect: {each.NoEffect}."),
     ];
 
-    private static string RunBy(ResourceType type) => type.Agent switch
-    {
-        null => "not supported",
-        { Class: AgentClass.Group } => "none (groups other resources)",
-        { Class: AgentClass.Lsb } => "the init script in `file`",
-        { Class: AgentClass.Systemd } => "the systemd unit in `unit`",
-        { AgentAttribute: { Length: > 0 } attribute } => $"the agent in `{attribute}`",
-        { ReplacedBy: { } own } agent => $"ocf:quorate:{own}, in place of ocf:{agent.Provider}:{agent.Type}",
-        { } agent => $"ocf:{agent.Provider}:{agent.Type}",
-    };
+    private static IEnumerable<string> Attributes(ResourceType type) =>
+        from parameter in type.Parameters
+        where parameter.NoEffect is null && !NotForAgents.Contains(parameter.Name) && !IsOfServices(type, parameter)
+        let name = parameter.IsRequired ? $"**`{parameter.Name}`**" : $"`{parameter.Name}`"
+        select string.IsNullOrEmpty(parameter.Default) ? name : $"{name} (`{parameter.Default}`)";
 
-    private static IEnumerable<string> Becomes(ResourceType type)
-    {
-        if (type.Agent is not { Class: AgentClass.Ocf } agent)
-        {
-            return [];
-        }
+    private static string Times(ResourceType type) => string.Join(
+        " | ",
+        Shortest(type.Actions.Where(action => action.Name == "start").Select(action => action.Timeout)),
+        Shortest(type.Actions.Where(action => action.Name == "stop").Select(action => action.Timeout)),
+        Shortest(type.Actions.Select(action => action.Interval)));
 
-        bool passesAll = agent.Maps.IsEmpty && agent.Splits.IsEmpty && agent.Joins.IsEmpty;
-        return passesAll
-            ? ["all, unchanged"]
-            : [
-                .. agent.Maps.Select(map => $"{map.Attribute}: {map.Parameter}{(map.IsDirectory ? " (its directory)" : "")}"),
-                .. agent.Joins.Select(join => $"{join.First}{join.Separator}{join.Rest}: {join.Parameter}"),
-                .. agent.Splits.Select(split => $"{split.Attribute}: {split.First}, {split.Rest}"),
-                .. agent.FixedParameters.Select(parameter => $"{parameter.Key}={parameter.Value} unless set"),
-            ];
-    }
+    private static string? Shortest(IEnumerable<TimeSpan> times) =>
+        times.Where(time => time > TimeSpan.Zero).Min(time => (double?)time.TotalSeconds)?.ToString(CultureInfo.InvariantCulture);
 
-    private static IEnumerable<string> StaysBehind(ResourceType type)
-    {
-        if (type.Agent is not { Class: AgentClass.Ocf, ReplacedBy: null } agent
-            || (agent.Maps.IsEmpty && agent.Splits.IsEmpty && agent.Joins.IsEmpty))
-        {
-            return type.Parameters.Where(parameter => parameter.NoEffect is not null).Select(parameter => parameter.Name);
-        }
-
-        HashSet<string> used =
-        [
-            .. NotForAgents, .. agent.Maps.Select(map => map.Attribute), .. agent.Splits.Select(split => split.Attribute),
-            .. agent.Joins.SelectMany(join => new[] { join.First, join.Rest }),
-            .. type.Parameters.Where(parameter => parameter.IsPrimary || parameter.Handled is not null).Select(parameter => parameter.Name),
-        ];
-        return type.Parameters.Select(parameter => parameter.Name).Where(name => !used.Contains(name) && !IsOfServices(type, name));
-    }
-
-    /// <summary>What the scheduler reads of a virtual machine, as of any service.</summary>
-    private static bool IsOfServices(ResourceType type, string name) => type.Name == "vm"
-        && name is "domain" or "autostart" or "exclusive" or "recovery" or "depend" or "depend_mode" or "max_restarts" or "restart_expire_time" or "on_stop_failure";
+    private static bool IsOfServices(ResourceType type, ResourceParameter parameter) => type.Name == "vm" && !parameter.IsPrimary
+        && ResourceTypeCatalog.BuiltIn.Types.Single(other => other.Name == "service").Parameters.Any(its => its.Name == parameter.Name);
 }

@@ -9,7 +9,7 @@ using Quorate.Tests.Unit.Scheduler;
 namespace Quorate.Tests.Unit.House;
 
 /// <summary>
-/// docs/states.md is what the machine and the core say, asked state by state; nobody writes it by hand. <c>QUORATE_REWRITE=1</c> writes it
+/// docs/development/states.md is what the machine and the core say, asked state by state. <c>QUORATE_REWRITE=1</c> writes it
 /// anew: read the difference. Source: rgmanager.md 3.3 to 3.5.
 /// </summary>
 public sealed class When_the_states_are_documented
@@ -17,15 +17,15 @@ public sealed class When_the_states_are_documented
     private const string Introduction = """
         # Service states
 
-        This page is generated from the scheduler's state machine. To learn whether a service runs, read its
-        [health](status.md#service-health).
+        This page is generated from the scheduler's state machine. [Status](../status.md#states-and-flags) explains the states and
+        flags to operators.
 
         A service is in one of these states. `clustat` uses the same names. `clustat -s` exits with the state's number,
         or with 0 for starting, started and stopping.
 
         """;
 
-    private static readonly string Document = Path.Combine(Repository.Root, "docs", "states.md");
+    private static readonly string Document = Path.Combine(Repository.Root, "docs", "development", "states.md");
 
     private static readonly (ServiceState State, int Number, string Meaning)[] States =
     [
@@ -39,30 +39,6 @@ public sealed class When_the_states_are_documented
         (ServiceState.Failed, 114, "a stop failed, so it may still be running; the stop is repeated"),
         (ServiceState.Disabled, 119, "stopped until an operator enables it"),
         (ServiceState.Migrating, 120, "a virtual machine is migrating to another node"),
-    ];
-
-    private static readonly (string Flag, string Meaning, string End)[] Flags =
-    [
-        ("frozen", "an operator froze it: nothing is started, stopped or moved, whatever fails", "`quorate unfreeze SERVICE`"),
-        ("partial", "it runs without a non-critical or newly added resource that failed",
-            "correct or remove the resource, or fix the cause and run `quorate convalesce SERVICE`"),
-        ("incomplete", "it [lacks a configured resource](cluster-conf.md#incomplete-services)", "correct `cluster.conf` and apply it"),
-        ("held", "a stop was not verified: it may still run on its last node, and starts nowhere else",
-            "a verified stop, fencing of the node, or `quorate disable SERVICE --confirm-stopped NODE`"),
-        ("flapping", "five consecutive runs failed within three minutes of their start, so [recovery is delayed](recovery.md)",
-            "automatically, after a run of three minutes; or `quorate disable SERVICE`"),
-        ("banned", "an operator [keeps it off a node](maintenance.md#bans)", "`quorate unban SERVICE --node NODE`, or the end of `--for`"),
-        ("migration-failed",
-            "a guest that should leave its node [could not migrate](maintenance.md#guests-that-cannot-migrate), and keeps running",
-            "a later attempt that succeeds, `quorate drain NODE --allow-restart`, or `quorate undrain NODE`"),
-        ("no-successor",
-            "a [primary](clones.md#when-the-primary-moves) should leave its node, and stays because no replica can be promoted",
-            "a replica gets a promotion score, `quorate drain NODE --allow-restart`, or `quorate undrain NODE`"),
-        ("slow-stop", "its stop action has returned, and its node still waits for a resource to end",
-            "the end of that resource, or `quorate disable SERVICE --confirm-stopped NODE`"),
-        ("parked", "quarantined after an internal error (#1203)", "`quorate unpark SERVICE`, after checking where it runs"),
-        ("unreadable", "its database row is corrupt, or was written by a newer version",
-            "run the newest scheduler version that this cluster has used"),
     ];
 
     /// <summary>Every event is handled or ignored by name in every state: a machine that does not know one would fault.</summary>
@@ -110,10 +86,8 @@ public sealed class When_the_states_are_documented
             Line(text, string.Create(CultureInfo.InvariantCulture, $"| {Text(state)} | {number} | {meaning} | {next} |"));
         }
 
-        Line(text, "", "`quorate status` also shows a service's flags:", "", "| Flag | Meaning | Cleared by |", "|---|---|---|");
-        Line(text, Flags.Select(row => $"| {row.Flag} | {row.Meaning} | {row.End} |"));
         Line(text, "", "## Commands by state", "",
-            "Each cell shows the next state and the operation sent to a node, or the [result code](#result-codes).",
+            "Each cell shows the next state and the operation sent to a node, or the [result code](../automation.md#result-codes).",
             "Node `a` is the current or last owner.",
             "`...` means that the service waits for placement. Without quorum, every command is refused (-9).",
             "For a frozen service, all commands in this table except `freeze`, `unfreeze` and `unpark` are refused (-11).", "");
@@ -136,9 +110,6 @@ public sealed class When_the_states_are_documented
             Line(text, $"| **{Text(state)}** | {Ended(state, OperationOutcome.Succeeded)} | {Ended(state, OperationOutcome.Failed)} | {Checked(state)} | {Gone(state)} |");
         }
 
-        Line(text, "", "## Result codes", "");
-        Line(text, Enum.GetValues<ResultCode>().OrderByDescending(code => (int)code)
-            .Select(code => string.Create(CultureInfo.InvariantCulture, $"- `{(int)code}`: {ResultCodeText.Of(code)}")));
         return text.ToString();
     }
 

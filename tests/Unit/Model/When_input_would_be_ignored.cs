@@ -39,7 +39,7 @@ public sealed class When_input_would_be_ignored
     [InlineData("<resources><ip address='::1'/></resources><service name='s'><ip ref='::1' monitor_link='0'/></service>", "beside ref")]
     [InlineData("<resource-defaults><scrpt/></resource-defaults>", "\"script\"")]
     [InlineData("<resource-defaults><script file='/x'/></resource-defaults>", "cannot have a default")]
-    [InlineData("<events><event name='e' class='node' file='/x'/></events>", "docs/alerts.md")]
+    [InlineData("<events><event name='e' class='node' file='/x'/></events>", "docs/monitoring.md")]
     [InlineData("<failoverdomians/>", "\"failoverdomains\"")]
     [InlineData("<vm name='v' path='/a:b'/>", "not an absolute path")]
     public void Children_of_rm_are_checked(string rm, string text) => AssertWarning(Assert.Single(Conf.ReadRm(rm).Diagnostics), text);

@@ -7,7 +7,7 @@ using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Tests.Unit.Scheduler;
 
-/// <summary>Source: docs/dependencies.md.</summary>
+/// <summary>Source: docs/placement.md.</summary>
 public sealed class When_a_dependency_is_stopped
 {
     private const string Database = """<service name="db"><script name="db" file="/db"/></service>""";

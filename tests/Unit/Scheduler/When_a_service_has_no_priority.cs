@@ -2,7 +2,7 @@ using Quorate.Tests.Unit.Clones;
 
 namespace Quorate.Tests.Unit.Scheduler;
 
-/// <summary>Each node has room for one service. Source: docs/capacity.md.</summary>
+/// <summary>Each node has room for one service. Source: docs/placement.md.</summary>
 public sealed class When_a_service_has_no_priority
 {
     [Theory]

@@ -1,4 +1,4 @@
-"""Decides which command brings a service to the wanted state. See docs/states.md."""
+"""Decides which command brings a service to the wanted state. See docs/status.md."""
 
 from __future__ import annotations
 

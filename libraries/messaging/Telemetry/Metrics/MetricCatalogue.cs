@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Quorate.Hosting.Telemetry.Metrics;
 
-/// <summary>Every metric of every service, once. What is not in here cannot be measured, and docs/observability.md tells all that is.</summary>
+/// <summary>Every metric of every service, once. What is not in here cannot be measured, and docs/monitoring.md tells all that is.</summary>
 public static class MetricCatalogue
 {
     /// <summary>Numbered messages, counted when the transaction that raises them has committed.</summary>

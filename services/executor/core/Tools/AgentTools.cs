@@ -5,7 +5,7 @@ using Quorate.Model;
 
 namespace Quorate.Executor.Core.Tools;
 
-/// <summary>Stands in for the Pacemaker tools that resource agents call. See <c>docs/clones.md</c>.</summary>
+/// <summary>Stands in for the Pacemaker tools that resource agents call. See <c>docs/development/stops.md</c>.</summary>
 internal static class AgentTools
 {
     private const int CallLengthMax = 200;

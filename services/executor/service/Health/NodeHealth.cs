@@ -2,7 +2,7 @@ using Quorate.Contracts.V1;
 
 namespace Quorate.Executor.Service.Health;
 
-/// <summary>This node's failed health checks, which every heartbeat reports (docs/node-health.md). Thread-safe.</summary>
+/// <summary>This node's failed health checks, which every heartbeat reports (docs/recovery.md). Thread-safe.</summary>
 internal sealed class NodeHealth(ILogger logger)
 {
     private readonly Lock _gate = new();

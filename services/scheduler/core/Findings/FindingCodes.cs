@@ -4,7 +4,7 @@ using Quorate.Scheduler.Core.Diagnostics;
 
 namespace Quorate.Scheduler.Core.Findings;
 
-/// <summary>What follows from the code of a finding. <c>docs/findings.md</c> lists the codes.</summary>
+/// <summary>What follows from the code of a finding. <c>docs/status.md</c> lists the codes.</summary>
 internal static class FindingCodes
 {
     /// <summary>Precedes the kind of a <see cref="ProblemView"/>.</summary>

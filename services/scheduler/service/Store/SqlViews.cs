@@ -1,6 +1,6 @@
 namespace Quorate.Scheduler.Service.Store;
 
-/// <summary>The views of schema <c>quorate</c>: what others may read by SQL, on PostgreSQL alone. <c>docs/sql.md</c> is their description and promise.</summary>
+/// <summary>The views of schema <c>quorate</c>: what others may read by SQL, on PostgreSQL alone. <c>docs/queries.md</c> is their description and promise.</summary>
 /// <remarks>
 /// Names and values are those of the HTTP API's views, in snake case. A set of migrations apart from the tables', since a user without the rights for it
 /// must not keep a scheduler from starting. A later migration replaces a view by <c>CREATE OR REPLACE</c>, never by dropping it: that keeps what

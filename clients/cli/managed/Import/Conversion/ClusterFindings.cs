@@ -66,7 +66,7 @@ internal static class ClusterFindings
         {
             report.Differs(Usage.Mark(element).Id(), element.Parent?.Name.LocalName switch
             {
-                "alerts" => "the alert is left out; configure Quorate's alerts instead (see alerts.md)",
+                "alerts" => "the alert is left out; configure Quorate's alerts instead (see monitoring.md)",
                 "acls" => "access rules are left out; give the users tokens instead (see security.md)",
                 var section => $"<{section}> is unknown, and is left out",
             });
@@ -88,11 +88,11 @@ internal static class ClusterFindings
         ("load-threshold", _) => "operations are not throttled by a node's load",
         ("fencing-timeout", _) => "set Quorate__FenceTimeoutSeconds instead (see settings.md)",
         ("fencing-max-attempts", _) => "fencing is repeated until it succeeds",
-        ("shutdown-escalation", _) => "a node that shuts down has Quorate's time limit (see lease.md)",
+        ("shutdown-escalation", _) => "a node that shuts down has Quorate's time limit (see maintenance.md)",
         ("enable-acl", true) => "access is controlled by tokens (see security.md)",
         ("startup-fencing", false) => "a node that has been a member is fenced if it is missing when the cluster starts",
         ("node-health-strategy", _) when value != "none" =>
-            "#health attributes move nothing; use Quorate's health checks (see node-health.md)",
+            "#health attributes move nothing; use Quorate's health checks (see recovery.md)",
         ("shutdown-lock", true) => "services leave a node that shuts down, unless you run quorate lock",
         ("priority-fencing-delay", _) when CibText.Duration(value) > TimeSpan.Zero => "fence delays do not depend on where services run",
         ("fencing-watchdog-timeout", _) when CibText.Duration(value) != TimeSpan.Zero =>

@@ -77,7 +77,7 @@ internal static class MetaFindings
         if (GuestElement.IsGuest(member) && cib.UsesUtilization)
         {
             report.Note(member.Id, "its utilization is no longer updated from libvirt; uses=\"libvirt\" does that for the amounts cpu "
-                + "and memory, so rename hv_memory on the nodes too (see capacity.md)");
+                + "and memory, so rename hv_memory on the nodes too (see placement.md)");
         }
 
         if (member.Meta["priority"] is { } priority && member.Meta.Score("priority") is null)

@@ -56,10 +56,13 @@ internal sealed class EngineSettings(TimeSpan lease, bool awaitsFencing = false)
     /// <summary>advanced.config: how often the queues check for a silent leader, and TCP_USER_TIMEOUT between the brokers.</summary>
     /// <remarks>
     /// Without that timeout, Erlang needs 10 s to close a TLS connection that has unsent data, and reports the lost broker only then.
+    /// RabbitMQ 4.3 would then keep the unacknowledged messages of that broker's consumers for a minute. Earlier releases return them at
+    /// once, and ignore the setting here, whereas they do not start with it in rabbitmq.conf.
     /// </remarks>
     public string BrokerAdvanced => $$"""
         {{AdvancedNotice}}
         [{aten, [{poll_interval, {{Scale(500)}}}]},
+         {rabbit, [{consumer_disconnected_timeout, 1}]},
          {kernel, [{inet_dist_listen_options, [{raw, 6, 18, <<{{Scale(3000)}}:32/native>>}]},
                    {inet_dist_connect_options, [{raw, 6, 18, <<{{Scale(3000)}}:32/native>>}]}]}].
 

@@ -16,10 +16,18 @@ internal static class PowerAgents
         "fence_netio", "fence_raritan", "fence_tripplite", "fence_wti",
     ];
 
+    private static readonly string[] Clouds =
+    [
+        "fence_aliyun", "fence_aws", "fence_azure_arm", "fence_gce", "fence_ibm_powervs", "fence_ibm_vpc", "fence_openstack",
+    ];
+
     private static readonly string[] WithoutSleep = [.. Outlets, "fence_docker", "fence_dummy"];
 
     /// <summary>True if the agent switches one power supply of a machine.</summary>
     public static bool IsOutlet(string? agent) => Outlets.Any(name => agent?.StartsWith(name, StringComparison.Ordinal) == true);
+
+    /// <summary>True for an agent that finds no status, and so fails every action, while its instance stops or starts.</summary>
+    public static bool FailsInTransition(FenceDevice device) => Clouds.Any(name => FenceClassifier.IsAgent(device, name));
 
     /// <summary>True for an agent that is built on fencing.py. Its <c>off</c> says when the machine was off already.</summary>
     public static bool IsStandard(FenceDevice device) => device.Metadata.Defaults.ContainsKey("power_timeout");

@@ -23,6 +23,9 @@ public static class FenceProcedure
     /// <summary>How often a device is told to switch on before somebody has to do it by hand.</summary>
     public const int OnAttemptsMax = 3;
 
+    /// <summary>Replaces both limits while an instance of a cloud stops or starts. The pauses alone add up to five minutes.</summary>
+    internal const int TransitionAttemptsMax = 60;
+
     /// <summary>The detail recorded when a SCSI key is absent before fencing.</summary>
     public const string KeyNotRegistered = "the node's key is not registered, so its absence proves nothing; check <unfence>";
 
@@ -89,6 +92,13 @@ public static class FenceProcedure
         from device in methods[result.Method].Devices.Index()
         where MayBoot(device.Item)
         select new FenceStep.Run(result.Method, device.Index, FenceAction.On, "the agent may refuse to switch off what is off");
+
+    /// <summary>The number of rounds after which an administrator is called, given the results of a failed round.</summary>
+    internal static int RoundsMaxAfter(ImmutableArray<FenceMethod> methods, ImmutableArray<FenceResult> results) =>
+        results.Any(result => result.Action == FenceAction.Status && IsInTransition(methods, result)) ? TransitionAttemptsMax : RoundsMax;
+
+    private static bool IsInTransition(ImmutableArray<FenceMethod> methods, FenceResult result) =>
+        FenceReply.HasNoStatus(result) && PowerAgents.FailsInTransition(methods[result.Method].Devices[result.Device]);
 
     /// <summary>Until the fence has succeeded, even a fabric device may be on.</summary>
     private static bool MayBoot(FenceDevice device) => device.PowerKind == PowerKind.Plain && (!device.StaysOff || device.IsPowerAssumed);
@@ -164,9 +174,9 @@ public static class FenceProcedure
                 continue;
             }
 
-            if (tried.Length >= OnAttemptsMax)
+            if (tried is [.., var last] && tried.Length >= (IsInTransition(methods, last) ? TransitionAttemptsMax : OnAttemptsMax))
             {
-                failed.Add(Describe(methods, tried[^1]));
+                failed.Add(Describe(methods, last));
             }
             else if (next is not { } chosen || tried.Length < chosen.Attempts)
             {

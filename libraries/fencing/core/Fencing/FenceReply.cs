@@ -29,6 +29,10 @@ internal static partial class FenceReply
     /// <summary>True if the output of a successful <c>off</c> says that the agent has sent no command.</summary>
     public static bool WasOffAlready(string output) => output.Contains("already off", StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>True if the device has responded, but with neither "on" nor "off". An unknown plug gives the same message.</summary>
+    public static bool HasNoStatus(FenceResult result) => result.Outcome == FenceOutcome.Failed
+        && result.Detail.Contains("obtain correct plug status", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>An agent whose <c>off</c> has just succeeded is known to work, so its exit status is enough.</summary>
     public static FenceResult After(IEnumerable<FenceResult> earlier, FenceResult result) =>
         result.Outcome != FenceOutcome.Unconfirmed ? result

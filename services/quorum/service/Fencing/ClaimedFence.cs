@@ -52,13 +52,14 @@ internal sealed class ClaimedFence(
             await ledger.RecordAsync(round, cancellation);
             while (await RoundAsync(round, cancellation) is { } failure)
             {
-                if (round.Number >= FenceProcedure.RoundsMax)
+                int roundsMax = FenceProcedure.RoundsMaxAfter(round.Methods, round.Results);
+                if (round.Number >= roundsMax)
                 {
                     await ledger.GiveUpAsync(_row, failure, cancellation);
                     return;
                 }
 
-                logger.FencingRoundFailed(_row.Node.Value, round.Number, FenceProcedure.RoundsMax, failure);
+                logger.FencingRoundFailed(_row.Node.Value, round.Number, roundsMax, failure);
                 await PrepareRetryAsync(round, cancellation);
                 await Task.Delay(FenceProcedure.RoundPause, time, cancellation);
                 if (!await RunAsync(work => work.Fences.NextRoundAsync(_row, round.Number + 1), cancellation))

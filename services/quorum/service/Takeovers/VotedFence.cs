@@ -70,8 +70,9 @@ internal sealed class VotedFence(
                 return;
             }
 
-            logger.FencingRoundFailed(node.Name.Value, round.Number, FenceProcedure.RoundsMax, failure.Reason);
-            if (round.Number >= FenceProcedure.RoundsMax)
+            int roundsMax = FenceProcedure.RoundsMaxAfter(methods, round.Results);
+            logger.FencingRoundFailed(node.Name.Value, round.Number, roundsMax, failure.Reason);
+            if (round.Number >= roundsMax)
             {
                 break;
             }

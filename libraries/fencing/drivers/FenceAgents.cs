@@ -10,7 +10,7 @@ namespace Quorate.Quorum.Drivers;
 /// <summary>Classifies fence devices by their installed agents, runs the agents and interprets their exit status.</summary>
 internal sealed class FenceAgents(FenceAgentSettings settings) : IFenceAgents
 {
-    private readonly FenceAgentRunner _runner = new(settings.Directories);
+    private readonly FenceAgentRunner _runner = new(settings.Directories) { ReplicaHome = settings.ReplicaHome };
     private readonly FenceMetadataSource _metadata = new(new FenceAgentRunner(settings.Directories));
 
     /// <summary>The node's methods, with every device classified by its agent's metadata.</summary>

@@ -18,6 +18,9 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
     /// <summary>How long a killed agent's output may take to end: a child that it left may hold the pipe open.</summary>
     private static readonly TimeSpan LastWordsMax = TimeSpan.FromSeconds(1);
 
+    /// <summary>If set, actions run under the <see cref="ReplicaAccount"/> with this home directory.</summary>
+    internal string? ReplicaHome { get; init; }
+
     /// <summary>The path of an agent; null if it is not installed.</summary>
     public string? Find(string agent) => directories.Select(directory => Path.Combine(directory, agent)).FirstOrDefault(File.Exists);
 
@@ -51,7 +54,8 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
 
         string input = $"action={action}\n" + (options.ContainsKey("nodename") ? "" : $"nodename={node}\n")
             + string.Concat(options.Select(option => $"{option.Key}={option.Value}\n"));
-        return await TryRunAsync(new ProcessStartInfo(program), input, mask, timeout, cancellation);
+        string[] command = [.. ReplicaHome is null ? [] : ReplicaAccount.CommandPrefix(ReplicaHome), program];
+        return await TryRunAsync(new ProcessStartInfo(command[0], command[1..]), input, mask, timeout, cancellation);
     }
 
     internal static async Task<FenceAgentExit> TryRunAsync(

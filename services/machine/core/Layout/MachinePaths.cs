@@ -11,7 +11,8 @@ internal static class MachinePaths
     public const string StateFile = $"{SetupDirectory}/machine.json";
     public const string RecordFile = $"{SetupDirectory}/cluster.json";
     public const string CertificateFile = $"{SetupDirectory}/server.pem";
-    public const string PositionFile = "/var/lib/quorate-quorum/arbiter.json";
+    public const string QuorumDirectory = "/var/lib/quorate-quorum";
+    public const string PositionFile = $"{QuorumDirectory}/arbiter.json";
     public const string ConfigurationCopies = "/var/lib/quorate-node/executor/configurations";
     public const string RepairDirectory = "/run/quorate-repair";
     public const string ActiveBrokerFile = "/run/quorate-amqp/active";

@@ -77,7 +77,7 @@ internal sealed class PairService(LocalMachine machine)
         options.FenceAgentDirectories = directories ?? options.FenceAgentDirectories;
         string? timeout = Environment.GetEnvironmentVariable("Quorate__FenceTimeoutSeconds");
         int seconds = int.TryParse(timeout, CultureInfo.InvariantCulture, out int given) && given > 0 ? given : options.FenceTimeoutSeconds;
-        return new(options.FenceAgentDirectoryList(), TimeSpan.FromSeconds(seconds));
+        return new(options.FenceAgentDirectoryList(), TimeSpan.FromSeconds(seconds), MachinePaths.QuorumDirectory);
     }
 
     /// <summary>A command that holds the lock only restarts this service.</summary>

@@ -152,7 +152,7 @@ internal sealed class FencingReader
         {
             if (!NotOptions.Contains(attribute.Name.LocalName))
             {
-                options[attribute.Name.LocalName] = attribute.Value;
+                options[attribute.Name.LocalName] = FenceTimeouts.WithoutUnit(attribute.Name.LocalName, attribute.Value);
             }
         }
 

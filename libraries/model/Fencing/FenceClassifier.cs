@@ -59,7 +59,7 @@ public static class FenceClassifier
             PowerKind = kind,
             CutsPower = isPower && !isFabric && !usesKeys && !IsUntrustedSbd(described),
             Delay = delay,
-            Options = WithCurrentNames(device.Options.RemoveRange(delay > TimeSpan.Zero ? [TrustSbd, "delay"] : [TrustSbd]), metadata),
+            Options = WithCurrentNames(device.Options.RemoveRange([TrustSbd, "delay"]), metadata),
             Proof = IsAgent(described, "fence_heuristics") || IsUntrustedSbd(described) ? FenceProof.None
                 : !metadata.Actions.Contains("status") || metadata.OnlyReboots || IsAgent(described, "fence_sbd") ? FenceProof.ExitStatus
                 : usesKeys ? FenceProof.KeyRemoval

@@ -26,6 +26,11 @@ internal static class FenceDefects
                 yield return $"device \"{device.Name}\": {FenceClassifier.SbdProvesNothing}";
             }
 
+            if (device.Options.TryGetValue("delay", out string? delay) && FenceTimeouts.SecondsOf(delay) is null)
+            {
+                yield return $"the delay of device \"{device.Name}\" is not a time and is ignored; use a value such as 5 or 1m";
+            }
+
             if (usesKeys && !device.Options.ContainsKey("devices"))
             {
                 yield return $"device \"{device.Name}\" lists no disks, and finding them needs clustered LVM; set devices=\"/dev/...\"";

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Quorate.Model.Resources;
 
 namespace Quorate.Model.Fencing;
 
@@ -32,10 +33,19 @@ public static class FenceTimeouts
         return baseLimit + TimeSpan.FromSeconds(Math.Min(seconds, SecondsMax));
     }
 
-    /// <summary>Reads seconds such as <c>20</c> or <c>20s</c>. Anything else is zero.</summary>
-    internal static TimeSpan Parse(string? text) =>
+    /// <summary>Reads a time such as <c>20</c>, <c>0.5s</c> or <c>1m</c>. Anything else is zero.</summary>
+    internal static TimeSpan Parse(string? text) => TimeSpan.FromSeconds(Math.Min(SecondsOf(text) ?? 0, SecondsMax));
+
+    /// <summary>Null if the text is not a time.</summary>
+    internal static double? SecondsOf(string? text) =>
         double.TryParse(text?.Trim().TrimEnd('s'), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double seconds)
-        && seconds > 0 ? TimeSpan.FromSeconds(Math.Min(seconds, SecondsMax)) : TimeSpan.Zero;
+        && seconds >= 0 ? seconds : DurationText.Parse(text ?? "")?.TotalSeconds;
+
+    /// <summary>The value for an agent. The standard agents fail every action if one of their times has a unit.</summary>
+    internal static string WithoutUnit(string name, string value) =>
+        name.Replace('-', '_') is "delay" or "login_timeout" or "power_timeout" or "power_wait" or "shell_timeout" or "stonith_status_sleep"
+        && value.Any(char.IsLetter) && SecondsOf(value) is { } seconds
+            ? Math.Ceiling(seconds).ToString(CultureInfo.InvariantCulture) : value;
 
     private static bool IsDuration(string name) => name is "delay" or "random_sleep_range"
         || name.EndsWith("_wait", StringComparison.Ordinal)

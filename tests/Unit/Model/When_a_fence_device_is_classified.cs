@@ -113,6 +113,31 @@ public sealed class When_a_fence_device_is_classified
         Assert.Equal(KeyValuePair.Create("ipaddr", "ilo"), Assert.Single(device.Options));
     }
 
+    [Theory]
+    [InlineData("1m", 60, false)]
+    [InlineData("1m30s", 90, false)]
+    [InlineData("0.5", 0.5, false)]
+    [InlineData("0s", 0, false)]
+    [InlineData("soon", 0, true)]
+    public void A_delay_may_have_a_unit_and_never_fails_the_agent(string delay, double seconds, bool isReported)
+    {
+        ConfigurationResult result = Read("fence_x", $"delay='{delay}'");
+
+        FenceDevice device = FenceClassifier.Classify(Device(result), FenceMetadata.From((Power, null)));
+
+        Assert.Equal(TimeSpan.FromSeconds(seconds), device.Delay);
+        Assert.Empty(device.Options);
+        Assert.Equal(isReported, result.Problems.Any(problem => problem.Text.Contains("is not a time", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void The_times_of_the_standard_agents_reach_them_in_seconds()
+    {
+        ConfigurationResult result = Read("fence_x", "delay='1m' power_timeout='2m' power_wait='5s' timeout='30s'", Unfence);
+
+        Assert.Equal(["60", "120", "5", "30s"], result.Configuration!.Nodes[0].UnfenceDevices[0].Options.Values);
+    }
+
     [Fact]
     public void A_heuristic_alone_fences_nothing()
     {

@@ -74,12 +74,21 @@ internal sealed class StarterSearch(SystemdClient systemd)
         string name = await GuestNames.ReadAsync(_context) ?? _context["name"];
         string[] virsh = _context["hypervisor"] is [_, ..] uri ? ["virsh", $"--connect={uri}"] : ["virsh"];
         string listed = await _context.ExecuteAsync([.. virsh, "list", "--all", "--autostart", "--name"]);
-        IEnumerable<Starter> resumed = await FileStarters.FindAsync(_context, new(
-            ["/etc/default/libvirt-guests", "/etc/sysconfig/libvirt-guests"], @"^\s*ON_BOOT=\W?start",
-            "restarts the guests that ran at shutdown", "Set ON_BOOT=ignore in that file."));
+        IEnumerable<Starter> resumed = await OfGuestScriptAsync();
         return name.Length > 0 && listed.Split('\n').Contains(name)
             ? resumed.Append(new($"libvirt starts the guest {name} at boot", $"Run there: virsh autostart --disable {name}"))
             : resumed;
+    }
+
+    private async Task<IEnumerable<Starter>> OfGuestScriptAsync()
+    {
+        bool isEnabled = HasSystemd && (await new UnitGraph(systemd).ReadAsync("libvirt-guests.service")).IsEnabled;
+        string[] files = [.. GuestScript.Files(isEnabled).Where(File.Exists)];
+        string lines = files.Length == 0 ? "" : (await _context.TryAsync(["grep", "-hsE", GuestScript.Pattern, .. files])).Output;
+        string settings = Directory.Exists("/etc/sysconfig") ? GuestScript.RedHatSettings : GuestScript.DebianSettings;
+        return GuestScript.StartsGuests(lines)
+            ? [new("libvirt-guests restarts the guests that ran at shutdown", $"Set ON_BOOT=ignore in {settings} there.")]
+            : [];
     }
 
     /// <summary>LVM activates a group at boot unless a list omits it, or it has a system id, a lock type or no autoactivation.</summary>

@@ -47,6 +47,23 @@ public sealed class When_the_installed_software_differs
         Assert.EndsWith("cannot find the Python", warning.Text);
     }
 
+    [Theory]
+    [InlineData("3.0.2", 15, null)]
+    [InlineData("3.0.2", 16, "3.0.3")]
+    [InlineData("3.3.3", 17, "3.3.4")]
+    [InlineData("4.0.6", 17, null)]
+    [InlineData("4.0.6", 18, "4.0.7")]
+    [InlineData("4.0.12", 18, null)]
+    [InlineData("4.0.12", 20, "4.1.6")]
+    public void Patroni_must_know_the_version_of_PostgreSQL(string patroni, int postgres, string? needed)
+    {
+        ServerProblem[] problems = EngineVersions.Assess("a", null, $"{patroni}\n", postgres, null);
+
+        Assert.Equal(
+            needed is null ? null : $"On a, PostgreSQL {postgres} needs Patroni {needed} or later, but {patroni} is installed",
+            problems.SingleOrDefault(problem => problem.Severity == ServerProblem.Warning)?.Text);
+    }
+
     [Fact]
     public void The_manual_has_the_tested_series() => Assert.All(
         [TestedEngine.Etcd, TestedEngine.Patroni, TestedEngine.Postgres, TestedEngine.Broker],

@@ -50,6 +50,12 @@ internal static class Preflight
         string?[] names = await Task.WhenAll(role.Servers.Union(role.PlannedNodes)
             .Select(name => NetworkChecks.CheckNameAsync(name, role.Node, role.Servers.Contains(name), machine.Cancellation, role.IsIpv6)));
         problems.AddRange(names.Append(await NetworkChecks.CheckOwnAddressAsync(role, address, machine.Cancellation)).OfType<string>());
+        // A cluster that already runs this version only gets the warning below, so that a lost server can still be replaced.
+        if (role is { RunsDatabase: true, PostgresVersion: null } && await EngineVersions.CheckNewestPostgresAsync(machine) is { } mismatch)
+        {
+            problems.Add(mismatch);
+        }
+
         foreach (ServerProblem found in problems.Count == 0 ? await EngineVersions.CheckAsync(role, machine) : [])
         {
             machine.Host.Log(LogEvent.Warning, $"{found.Text}. {found.Remedy}");

@@ -28,7 +28,11 @@ internal sealed class DatabaseUpgrade(LocalMachine machine)
     {
         long needed = (await DatabasePrograms.DataMegabytesAsync(machine)) + SpareMegabytes;
         bool hasSpace = machine.Host.FreeBytes(EngineUnit.Database.Home) > needed * EngineUnit.Megabyte;
-        SetupException.ThrowIfAny([hasSpace ? null : $"{EngineUnit.Database.Home} needs {needed} MB of free space"]);
+        SetupException.ThrowIfAny(
+        [
+            hasSpace ? null : $"{EngineUnit.Database.Home} needs {needed} MB of free space",
+            await EngineVersions.CheckNewestPostgresAsync(machine),
+        ]);
         return (await DatabasePrograms.FindAsync(null, machine))?.Version;
     }
 

@@ -229,6 +229,7 @@ internal sealed class Brokers : IAsyncDisposable
         using X509Chain chain = new() { ChainPolicy = presented?.ChainPolicy.Clone() ?? new X509ChainPolicy() };
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.DisableCertificateDownloads = true;
         chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
         return chain.Build(server);
     }

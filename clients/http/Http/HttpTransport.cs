@@ -63,12 +63,13 @@ internal sealed class HttpTransport : IDisposable
         return policy;
     }
 
-    public static X509ChainPolicy TrustOnly(X509Certificate2 authority) => new()
+    public static X509ChainPolicy TrustOnly(X509Certificate2 authority)
     {
-        TrustMode = X509ChainTrustMode.CustomRootTrust,
-        RevocationMode = X509RevocationMode.NoCheck,
-        CustomTrustStore = { authority },
-    };
+        X509ChainPolicy policy = Offline();
+        policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        policy.CustomTrustStore.Add(authority);
+        return policy;
+    }
 
     public void Dispose() => _client.Dispose();
 
@@ -152,8 +153,11 @@ internal sealed class HttpTransport : IDisposable
     {
         ConnectTimeout = ConnectTimeout,
         UseProxy = false,
-        SslOptions = { CertificateChainPolicy = authority is null ? null : TrustOnly(authority) },
+        SslOptions = { CertificateChainPolicy = authority is null ? Offline() : TrustOnly(authority) },
     };
+
+    /// <summary>By default, a missing issuer is fetched from a URL that the peer chooses.</summary>
+    private static X509ChainPolicy Offline() => new() { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
 
     private async Task ThrowIfDeniedAsync(HttpResponseMessage response, CancellationToken cancellation)
     {

@@ -1,4 +1,5 @@
 using Npgsql;
+using Quorate.Hosting.Access;
 using Quorate.Hosting.Settings;
 
 namespace Quorate.Hosting.Database;
@@ -10,7 +11,8 @@ internal sealed class PostgresLogin(string setting, string file)
 
     public NpgsqlDataSourceBuilder Source(PostgresLimits limits, string host)
     {
-        NpgsqlDataSourceBuilder builder = new(limits.ConnectionString(setting, host));
+        NpgsqlDataSourceBuilder builder = new(limits.ConnectionString(Outbound.WithoutGss(setting), host));
+        builder.UseSslClientAuthenticationOptionsCallback(static options => Outbound.WithoutDownloads(options));
         if (file.Length > 0 && builder.ConnectionStringBuilder is { Password: { } first, Passfile: null })
         {
             builder.ConnectionStringBuilder.Password = null;

@@ -28,7 +28,7 @@ internal sealed class ReplicaClient(QuorateOptions options, IJsonTypeInfoResolve
 
     private readonly Token _serverToken = new(nameof(QuorateOptions.TokenFile), options.TokenFile);
     private readonly Token _witnessToken = new(nameof(QuorateOptions.WitnessTokenFile), options.WitnessTokenFile);
-    private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false })
+    private readonly HttpClient _client = new(Outbound.CreateHandler())
     {
         Timeout = Timeout.InfiniteTimeSpan,
         MaxResponseContentBufferSize = ResponseBytesMax,

@@ -32,7 +32,7 @@ internal static class ManagementImport
         string name = user[0].Length == 0 ? UserDefault : Uri.UnescapeDataString(user[0]);
         string password = await PasswordAsync(user, passwordFile);
         string plain = address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
-        using HttpClient client = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { Timeout = AnswerTimeout };
+        using HttpClient client = new(Outbound.CreateHandler()) { Timeout = AnswerTimeout };
         using HttpRequestMessage request = new(HttpMethod.Post, $"{plain}/api/definitions")
         {
             Content = new ByteArrayContent(definitions) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } },

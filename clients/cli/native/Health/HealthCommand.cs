@@ -51,7 +51,7 @@ internal static class HealthCommand
 
     private static async Task<int> AskAsync(string address, bool asJson, CancellationToken cancellation)
     {
-        using HttpClient client = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { Timeout = AnswerTimeout };
+        using HttpClient client = new(Outbound.CreateHandler()) { Timeout = AnswerTimeout };
         try
         {
             using HttpResponseMessage response = await client.GetAsync(new Uri($"{address.TrimEnd('/')}/health/ready"), cancellation);

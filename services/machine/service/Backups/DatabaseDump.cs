@@ -1,4 +1,5 @@
 using Npgsql;
+using Quorate.Hosting.Access;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Database;
@@ -93,14 +94,14 @@ internal sealed class DatabaseDump(BackupArchive archive, LocalMachine machine)
     /// <summary>A service file keeps the password out of the command line.</summary>
     private async Task<string> RunAsync(string connection, string program, params string[] arguments)
     {
-        NpgsqlConnectionStringBuilder given = new(connection);
+        NpgsqlConnectionStringBuilder given = new(Outbound.WithoutGss(connection));
         Uri? address = Uri.TryCreate($"postgres://{given.Host}", UriKind.Absolute, out Uri? url) && url.Port > 0 ? url : null;
         string mode = $"{given.SslMode}".ToLowerInvariant().Replace("verify", "verify-", StringComparison.Ordinal);
         (string Name, object? Value)[] settings =
         [
             ("host", address?.IdnHost ?? given.Host), ("port", address?.Port ?? given.Port), ("dbname", given.Database),
             ("user", given.Username), ("password", given.Password), ("sslmode", mode), ("sslcert", given.SslCertificate),
-            ("sslkey", given.SslKey), ("connect_timeout", 10),
+            ("sslkey", given.SslKey), ("gssencmode", $"{given.GssEncryptionMode}".ToLowerInvariant()), ("connect_timeout", 10),
             ("sslrootcert", given.RootCertificate ?? (mode.Contains('-') ? Distribution.FindAuthorityBundle(machine.Host.Exists) : null)),
         ];
         archive["service"] =

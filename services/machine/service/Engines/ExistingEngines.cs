@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Npgsql;
 using Quorate.Contracts;
+using Quorate.Hosting.Access;
 using Quorate.Machine.Service.Engines.Database;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
@@ -77,7 +78,7 @@ internal static class ExistingEngines
     {
         Uri address = new(url);
         string plain = address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
-        using HttpClient client = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { Timeout = ResponseTimeout };
+        using HttpClient client = new(Outbound.CreateHandler()) { Timeout = ResponseTimeout };
         using HttpRequestMessage request = new(method, $"{plain}/api/{path}");
         request.Content = body is null ? null : new ByteArrayContent(body) { Headers = { ContentType = new("application/json") } };
         string credentials = Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(address.UserInfo)));

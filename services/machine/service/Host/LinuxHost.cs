@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Npgsql;
+using Quorate.Hosting.Access;
 using Quorate.Hosting.Files;
 
 namespace Quorate.Machine.Service.Host;
@@ -85,7 +86,8 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
     public async Task<object?[][]> QueryAsync(
         string connection, string statement, (string Name, object Value)[] values, CancellationToken cancellation)
     {
-        await using NpgsqlCommand command = _databases.GetOrAdd(connection, text => new NpgsqlSlimDataSourceBuilder(text)
+        await using NpgsqlCommand command = _databases.GetOrAdd(connection, text => new NpgsqlSlimDataSourceBuilder(
+            Outbound.WithoutGss(text)).UseSslClientAuthenticationOptionsCallback(static options => Outbound.WithoutDownloads(options))
             .EnableTransportSecurity().EnableIntegratedSecurity().ConfigureTypeLoading(types => types.EnableTypeLoading(false)).Build())
             .CreateCommand(statement);
         Array.ForEach(values, value => command.Parameters.AddWithValue(value.Name, value.Value));

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Security;
 using System.Net.Sockets;
+using Quorate.Hosting.Access;
 
 namespace Quorate.Machine.Service.Host;
 
@@ -48,7 +49,7 @@ internal static class NetworkChecks
             if (isTls)
             {
                 await using SslStream stream = new(client.GetStream());
-                await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = host }, limit.Token);
+                await stream.AuthenticateAsClientAsync(Outbound.WithoutDownloads(new() { TargetHost = host }), limit.Token);
             }
 
             return null;
@@ -60,7 +61,7 @@ internal static class NetworkChecks
         catch (Exception failure) when (Failure.IsExpected(failure) || failure is OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            string reason = failure is OperationCanceledException ? "timed out" : failure.Message;
+            string reason = failure is OperationCanceledException ? "timed out" : failure.GetBaseException().Message;
             return $"cannot connect to {host}:{port} ({reason}); check that server and the firewall";
         }
     }

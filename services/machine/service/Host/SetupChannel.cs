@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Quorate.Hosting.Access;
 using Quorate.Machine.Core;
 
 namespace Quorate.Machine.Service.Host;
@@ -20,12 +21,12 @@ internal static class SetupChannel
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Accepts only the certificate that the token identifies.</summary>
-    public static SslClientAuthenticationOptions Trusting(JoinToken token) => new()
+    public static SslClientAuthenticationOptions Trusting(JoinToken token) => Outbound.WithoutDownloads(new()
     {
         TargetHost = token.Server,
         RemoteCertificateValidationCallback =
             (_, certificate, _, _) => certificate is not null && Certificates.Fingerprint(certificate) == token.Fingerprint,
-    };
+    });
 
     public static SslClientAuthenticationOptions Trusting(string authority, string server) =>
         new() { TargetHost = server, CertificateChainPolicy = Certificates.TrustOnly(authority) };

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Quorate.Hosting.Access;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Peers;
@@ -19,7 +20,7 @@ internal sealed class EtcdPatroniStore : IPatroniStore, IDisposable
     public EtcdPatroniStore(QuorateOptions options, int servers)
     {
         (_members, _scope, Servers) = (options.EtcdAddresses(), options.PatroniScope, servers);
-        SocketsHttpHandler handler = new() { UseProxy = false };
+        SocketsHttpHandler handler = Outbound.CreateHandler();
         if (options.CertificateFile.Length > 0)
         {
             handler.SslOptions.LocalCertificateSelectionCallback =

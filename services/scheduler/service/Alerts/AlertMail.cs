@@ -4,6 +4,7 @@ using MailKit.Net.Smtp;
 using MailKit.Security;
 using MimeKit;
 using Quorate.Contracts.Views;
+using Quorate.Hosting.Access;
 using Quorate.Model;
 
 namespace Quorate.Scheduler.Service.Alerts;
@@ -64,6 +65,10 @@ internal static class AlertMail
     private sealed class TolerantClient : SmtpClient
     {
         public List<string> Refusals { get; } = [];
+
+        protected override SslClientAuthenticationOptions GetSslClientAuthenticationOptions(
+            string host, RemoteCertificateValidationCallback remoteCertificateValidationCallback) =>
+            Outbound.WithoutDownloads(base.GetSslClientAuthenticationOptions(host, remoteCertificateValidationCallback));
 
         protected override void OnRecipientNotAccepted(MimeMessage message, MailboxAddress mailbox, SmtpResponse response) =>
             Refusals.Add($"{mailbox.Address} is refused with {(int)response.StatusCode} {response.Response}");

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using Quorate.Hosting.Access;
 
 namespace Quorate.Scheduler.Service.Alerts;
 
@@ -11,8 +12,9 @@ internal static class AlertWebhook
     public static async Task<AlertOutcome> PostAsync(Uri url, string? token, object document, CancellationToken ct)
     {
         // A redirect would turn the POST into a GET that looks successful. Tracing would export the secret in the URL.
-        using HttpClient client = new(
-            new SocketsHttpHandler { AllowAutoRedirect = false, ActivityHeadersPropagator = null, UseProxy = !url.IsLoopback });
+        SocketsHttpHandler handler = Outbound.CreateHandler();
+        (handler.ActivityHeadersPropagator, handler.UseProxy) = (null, !url.IsLoopback);
+        using HttpClient client = new(handler);
         client.Timeout = Timeout.InfiniteTimeSpan;
         using HttpRequestMessage request = new(HttpMethod.Post, url);
         request.Content =

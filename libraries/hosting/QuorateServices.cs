@@ -11,6 +11,7 @@ using Quorate.Hosting.Replies;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting;
 
@@ -42,7 +43,7 @@ public static class QuorateServices
         {
             services.AddSingleton(provider => DatabaseFactory.Create(
                 options.Database, provider.GetRequiredService<TimeProvider>(), provider.GetService<ILogger<PostgresDatabase>>(),
-                options.DatabaseFile));
+                options.DatabaseFile, new(provider.GetRequiredService<Alarm>(), IsDetector: prefix == "quorum")));
         }
         services.AddSingleton<IDistributedLockProvider>(static provider => provider.GetRequiredService<IDatabase>().Locks);
         services.AddSingleton<OutboxSignal>();
@@ -79,7 +80,10 @@ public static class QuorateServices
             provider.GetRequiredService<IDatabase>(), provider.GetRequiredService<QuorateOptions>(), provider.GetRequiredService<ILogger<ParkedMessages>>()));
         services.AddSingleton(provider => new ParkedWatch(
             provider.GetRequiredService<ParkedMessages>(), token => queues(provider, token), provider.GetRequiredService<MessageRaiser>(), component,
-            provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<ParkedWatch>>()));
+            provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<ParkedWatch>>())
+        {
+            Alarm = provider.GetRequiredService<Alarm>(),
+        });
         services.AddSingleton<IDegradation>(static provider => provider.GetRequiredService<ParkedWatch>());
         services.AddSingleton<IGaugeSource>(static provider => provider.GetRequiredService<ParkedWatch>());
         services.AddHostedService(static provider => provider.GetRequiredService<ParkedWatch>());

@@ -16,14 +16,41 @@ internal sealed class EtcdClient(HttpMessageInvoker http, Uri member, TimeSpan t
 
     private string Prefix => $"/service/{Scope}/";
 
+    private string RangeEnd => Encode(Prefix[..^1] + (char)('/' + 1));
+
     /// <param name="isLocal">The member returns its own copy, also without a majority.</param>
     public Task<PatroniKeys> ReadAsync(bool isLocal = false) => CallAsync(
         "kv/range",
-        new() { ["key"] = Key(""), ["range_end"] = Encode(Prefix[..^1] + (char)('/' + 1)), ["serializable"] = isLocal },
+        new() { ["key"] = Key(""), ["range_end"] = RangeEnd, ["serializable"] = isLocal },
         range => new PatroniKeys(Items(range["kvs"]).ToImmutableSortedDictionary(
             pair => Decode(pair["key"])[Prefix.Length..],
             pair => new StoredKey(Decode(pair["value"]), long.Parse($"{pair["mod_revision"]}", CultureInfo.InvariantCulture)),
             StringComparer.Ordinal)));
+
+    /// <summary>Calls back when the watch has begun, and after each change of a key. It ends only with an exception.</summary>
+    /// <remarks>It has no timeout, and a member that hangs or is cut off reports nothing.</remarks>
+    public async Task WatchAsync(Action changed)
+    {
+        JsonObject body = new() { ["create_request"] = new JsonObject { ["key"] = Key(""), ["range_end"] = RangeEnd } };
+        using HttpRequestMessage request = new(HttpMethod.Post, new Uri(member, "/v3/watch"));
+        request.Content = new StringContent(body.ToJsonString());
+        try
+        {
+            using HttpResponseMessage response = await http.SendAsync(request, cancellation);
+            using StreamReader lines = new(await response.EnsureSuccessStatusCode().Content.ReadAsStreamAsync(cancellation));
+            while (await lines.ReadLineAsync(cancellation) is { } line
+                && JsonNode.Parse(line)?["result"] is { } result && result["canceled"] is null)
+            {
+                changed();
+            }
+        }
+        catch (Exception failure) when (failure is HttpRequestException or JsonException or InvalidOperationException)
+        {
+            throw new IOException($"etcd: {ConnectionFailure.TextOf(failure)}", failure);
+        }
+
+        throw new IOException("etcd: the watch has ended");
+    }
 
     /// <summary>Applies the operations together if the keys still have these revisions.</summary>
     public Task<bool> TryCommitAsync(IEnumerable<(string Key, long Revision)> unchanged, params IEnumerable<JsonObject> operations)

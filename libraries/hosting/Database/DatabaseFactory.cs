@@ -13,14 +13,14 @@ public static class DatabaseFactory
     public static IDatabase Create(string setting, TimeProvider? time = null) => Create(setting, time, logger: null);
 
     /// <summary>The same, with a logger for the periods in which none of several PostgreSQL servers is the primary.</summary>
-    internal static IDatabase Create(string setting, TimeProvider? time, ILogger? logger, string file = "")
+    internal static IDatabase Create(string setting, TimeProvider? time, ILogger? logger, string file = "", PrimarySearch? search = null)
     {
         if (setting.StartsWith(SqlitePrefix, StringComparison.Ordinal) && setting.Length > SqlitePrefix.Length)
         {
             return new SqliteDatabase(setting[SqlitePrefix.Length..], time ?? TimeProvider.System);
         }
         return IsPostgreSql(setting)
-            ? new PostgresDatabase(new(setting, file), time ?? TimeProvider.System, logger)
+            ? new PostgresDatabase(new(setting, file), search ?? new(new(TimeProvider.System), false), time ?? TimeProvider.System, logger)
             : throw new ArgumentException(
                 // Not what was given: it may hold a password.
                 "Quorate:Database must be sqlite:PATH or a connection string such as Host=db;Database=quorate;Username=quorate",

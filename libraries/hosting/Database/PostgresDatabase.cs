@@ -22,8 +22,8 @@ public sealed class PostgresDatabase : IDatabase
     private readonly PostgresPool _unpooled;
     private readonly PostgresPool _lockSessions;
 
-    internal PostgresDatabase(PostgresLogin login, TimeProvider time, ILogger? logger)
-        : this(new PrimaryLocator(login, time, logger), PostgresLimits.Default, time, isReserved: false)
+    internal PostgresDatabase(PostgresLogin login, PrimarySearch search, TimeProvider time, ILogger? logger)
+        : this(new(login, search, time, logger), search.IsDetector ? PostgresLimits.OfReplica : PostgresLimits.Default, time, false)
     {
     }
 

@@ -1,5 +1,6 @@
 using Npgsql;
 using Quorate.Hosting.Sql;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Database;
 
@@ -14,6 +15,7 @@ internal sealed class PostgresHost : IAsyncDisposable
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PrimaryInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan StandbyInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(15);
 
     /// <summary>Shorter than the command timeout, so that Npgsql sends no cancel request.</summary>
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
@@ -22,7 +24,8 @@ internal sealed class PostgresHost : IAsyncDisposable
         new(ConnectionsMax: 1, ConnectSeconds: 2, CommandSeconds: 4) { ApplicationName = "quorate probe" };
 
     private readonly SessionSockets _sockets = new();
-    private readonly SemaphoreSlim _hurry = new(0, 1);
+    private readonly ChangeSignal _hurry = new();
+    private readonly PrimarySearch _search;
     private readonly CancellationTokenSource _stop = new();
     private readonly NpgsqlDataSource _source;
     private Task _probing = Task.CompletedTask;
@@ -31,9 +34,9 @@ internal sealed class PostgresHost : IAsyncDisposable
     private long _system;
     private long _standbyTicks;
 
-    public PostgresHost(PostgresLogin login, string name)
+    public PostgresHost(PostgresLogin login, string name, PrimarySearch search)
     {
-        Name = name;
+        (Name, _search) = (name, search);
         Address = name.Contains(':') && !name.EndsWith(']') ? name : $"{name}:{new NpgsqlConnectionStringBuilder(login.Setting).Port}";
         _source = login.Source(Limits, name)
             .UsePhysicalConnectionInitializer(static _ => throw new NotSupportedException("use OpenAsync"), InitializeAsync)
@@ -57,14 +60,8 @@ internal sealed class PostgresHost : IAsyncDisposable
     /// <param name="review">Called after each probe and while one is overdue. Returns true while the primary is missing.</param>
     public void Start(Func<bool> review) => _probing = Task.Run(() => RunAsync(review));
 
-    /// <summary>Ends the pause before the next probe. Not thread-safe.</summary>
-    public void Hurry()
-    {
-        if (_hurry.CurrentCount == 0)
-        {
-            _hurry.Release();
-        }
-    }
+    /// <summary>Ends the pause before the next probe.</summary>
+    public void Hurry() => _hurry.Raise();
 
     public async ValueTask DisposeAsync()
     {
@@ -78,6 +75,7 @@ internal sealed class PostgresHost : IAsyncDisposable
     {
         for (TimeSpan paused = TimeSpan.Zero; ;)
         {
+            Task hurried = _hurry.Next;
             Task<Role> probe = ProbeAsync();
             TimeSpan silence = Silence + paused;
             for (TimeSpan waited = Step; !await EndsInAStepAsync(probe); waited += Step)
@@ -96,7 +94,12 @@ internal sealed class PostgresHost : IAsyncDisposable
             _last = role;
             bool isPrimaryMissing = review();
             TimeSpan pause = !role.IsStandby ? PrimaryInterval : isPrimaryMissing ? Step : StandbyInterval;
-            paused = await _hurry.WaitAsync(pause, _stop.Token) ? TimeSpan.Zero : pause;
+            bool mayRest = role.Failure is null && (role.IsStandby || !_search.IsDetector);
+            long pausedAt = TimeProvider.System.GetTimestamp();
+            await _search.Alarm.PauseAsync(pause, mayRest ? CalmInterval : pause, _stop.Token, hurried);
+
+            // The server may have worked throughout a calm pause, so no more than the usual one counts as silence.
+            paused = TimeSpan.FromTicks(Math.Min(TimeProvider.System.GetElapsedTime(pausedAt).Ticks, pause.Ticks));
         }
     }
 

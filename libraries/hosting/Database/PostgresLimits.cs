@@ -20,6 +20,9 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
 
     public static PostgresLimits Default { get; } = new(ConnectionsMax: 30, ConnectSeconds: 5, CommandSeconds: 12);
 
+    /// <summary>A quorum replica needs several sessions only after an alarm has begun, which wakes all its pollers at once.</summary>
+    public static PostgresLimits OfReplica { get; } = Default with { SessionsKept = 1 };
+
     /// <summary>Shown in <c>pg_stat_activity</c>.</summary>
     public string ApplicationName { get; init; } = "quorate";
 

@@ -23,14 +23,16 @@ internal sealed class PrimaryLocator : IAsyncDisposable
     private readonly PostgresHost[] _servers;
     private readonly Dictionary<long, long> _newestTimelines = [];
     private readonly OutageLog? _outage;
+    private readonly PrimarySearch _search;
     private TaskCompletionSource? _changed;
     private volatile PostgresHost? _usable;
     private volatile PostgresHost? _lastPrimary;
     private long _lostAt;
     private bool _hasReviewedAll;
 
-    public PrimaryLocator(PostgresLogin login, TimeProvider time, ILogger? logger)
+    public PrimaryLocator(PostgresLogin login, PrimarySearch search, TimeProvider time, ILogger? logger)
     {
+        _search = search;
         _outage = logger is null ? null : new OutageLog(logger, "The database", time);
         Login = login;
         string hosts = new NpgsqlConnectionStringBuilder(login.Setting).Host ?? "";
@@ -39,7 +41,7 @@ internal sealed class PrimaryLocator : IAsyncDisposable
         {
             0 => throw new ArgumentException("Quorate:Database has an empty Host", nameof(login)),
             1 => [],
-            _ => [.. Hosts.Select(host => new PostgresHost(login, host))],
+            _ => [.. Hosts.Select(host => new PostgresHost(login, host, search))],
         };
     }
 
@@ -118,6 +120,11 @@ internal sealed class PrimaryLocator : IAsyncDisposable
                 _lostAt = TimeProvider.System.GetTimestamp();
                 Array.ForEach(_servers, static server => server.Hurry());
             }
+            if (usable is null || (_search.IsDetector && usable.Silence > TimeSpan.Zero))
+            {
+                _search.Alarm.Raise();
+            }
+
             (_lastPrimary, _usable) = (primary ?? _lastPrimary, usable);
             _changed?.SetResult();
             _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

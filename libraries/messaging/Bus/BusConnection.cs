@@ -43,6 +43,9 @@ public sealed class BusConnection : IAsyncDisposable
     /// <summary>The broker or proxy of the current connection; null without one.</summary>
     internal AmqpTcpEndpoint? Broker => _supervisor.Session?.Broker;
 
+    /// <summary>Completes when the current connection fails; null without one.</summary>
+    internal Task? Failure => _supervisor.Session?.Failure;
+
     /// <summary>Makes the bus that <c>Quorate:Bus</c> names. Connects when the first host starts.</summary>
     public static BusConnection Create(QuorateOptions options, ILoggerFactory? loggers = null)
     {

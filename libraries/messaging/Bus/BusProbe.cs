@@ -1,4 +1,5 @@
 using MassTransit;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Hosting.Access;
@@ -15,17 +16,19 @@ namespace Quorate.Hosting.Bus;
 public sealed class BusProbe : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan AnswerWait = TimeSpan.FromSeconds(2);
 
     /// <summary>How long the first transport is waited for.</summary>
     private static readonly TimeSpan ReadyWait = TimeSpan.FromSeconds(5);
 
-    /// <summary>Without a round trip for this long the process is not ready.</summary>
+    /// <summary>Without a round trip for this long, apart from a calm pause, the process is not ready.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(8);
 
     private readonly BusConnection _bus;
     private readonly IServiceProvider _services;
     private readonly TimeProvider _time;
+    private readonly Alarm _alarm;
     private readonly OutageLog _outage;
     private readonly string _queue;
     private readonly SemaphoreSlim _answered = new(0);
@@ -33,6 +36,10 @@ public sealed class BusProbe : BackgroundService
     private long _sequence;
     private long _answeredAt;
     private long _aliveSince;
+    private long _pingedAt;
+
+    /// <summary>The time since the last round trip in which none was tried, because there was no alarm.</summary>
+    private long _restedTicks;
 
     /// <summary>When a message last arrived on any queue; 0 if none has since the previous check.</summary>
     private long _deliveredAt;
@@ -43,6 +50,7 @@ public sealed class BusProbe : BackgroundService
         _queue = NameOf(bus.Options, $"{Guid.NewGuid():N}");
         _services = services;
         _time = time;
+        _alarm = services.GetRequiredService<Alarm>();
         _outage = new OutageLog(logger, "The broker check", time);
     }
 
@@ -50,7 +58,7 @@ public sealed class BusProbe : BackgroundService
     public TimeSpan? SinceRoundTrip => Volatile.Read(ref _answeredAt) is var at and > 0 ? _time.GetElapsedTime(at) : null;
 
     /// <summary>True while messages come back.</summary>
-    public bool IsAlive => SinceRoundTrip < SilenceMax;
+    public bool IsAlive => SinceRoundTrip < SilenceMax + TimeSpan.FromTicks(Volatile.Read(ref _restedTicks));
 
     /// <summary>How long <see cref="IsAlive"/> has been true; zero while it is false.</summary>
     public TimeSpan AliveFor => IsAlive ? _time.GetElapsedTime(Volatile.Read(ref _aliveSince)) : TimeSpan.Zero;
@@ -91,7 +99,7 @@ public sealed class BusProbe : BackgroundService
         {
             // What is sent before the queue is bound is lost. No longer than this: the broker may be away.
             await endpoint.Ready.WaitAsync(ReadyWait, _time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await new PeriodicLoop(_time).EveryAsync(Interval, PingAsync, stoppingToken);
+            await new PeriodicLoop(_time).RunAsync(PingAsync, PauseAsync, stoppingToken);
         }
         finally
         {
@@ -114,11 +122,26 @@ public sealed class BusProbe : BackgroundService
         Volatile.Write(ref _answeredAt, at);
     }
 
+    private async Task PauseAsync(CancellationToken cancellationToken)
+    {
+        if (_alarm.IsRaised)
+        {
+            await Task.Delay(TimeSpan.FromTicks(Math.Max(0, (Interval - _time.GetElapsedTime(_pingedAt)).Ticks)), _time, cancellationToken);
+            return;
+        }
+
+        long began = _time.GetTimestamp();
+        Volatile.Write(ref _restedTicks, (CalmInterval - Interval).Ticks);
+        await _alarm.PauseAsync(TimeSpan.Zero, CalmInterval, cancellationToken, _bus.Failure);
+        Volatile.Write(ref _restedTicks, Math.Clamp((_time.GetElapsedTime(began) - Interval).Ticks, 0, _restedTicks));
+    }
+
     private async Task PingAsync(CancellationToken cancellationToken)
     {
+        _pingedAt = _time.GetTimestamp();
         BusPing ping = new() { Sequence = Interlocked.Increment(ref _sequence) };
         long deliveredAt = Volatile.Read(ref _deliveredAt);
-        bool isReceiving = deliveredAt != 0 && _bus.IsRabbitMq && IsAlive;
+        bool isReceiving = deliveredAt != 0 && _time.GetElapsedTime(deliveredAt) < 2 * Interval && _bus.IsRabbitMq && IsAlive;
         // A temporary queue's exchange is declared as such by the sender too, or the broker refuses the second declaration.
         string exchange = isReceiving ? PublishExchange(_bus.Options) : $"{_queue}?temporary=true";
         bool isSent = await _bus.TryDeliverAsync(ping, typeof(BusPing), exchange, cancellationToken);
@@ -130,9 +153,13 @@ public sealed class BusProbe : BackgroundService
         }
         if (isBack)
         {
+            Volatile.Write(ref _restedTicks, 0);
             _outage.Succeeded();
+            return;
         }
-        else if (SinceRoundTrip is { } silence)
+
+        _alarm.Raise();
+        if (SinceRoundTrip is { } silence)
         {
             string reason = isSent ? "the test message was not received" : "the broker did not accept the test message";
             _outage.Failed(reason).NoRoundTrip(silence.TotalSeconds, reason);

@@ -7,12 +7,14 @@ namespace Quorate.Hosting.Outbox;
 /// <param name="turn">The table, and whether it was empty at the last check.</param>
 /// <param name="signal">Raised when this process wrote rows.</param>
 /// <param name="batchMax">So many rows leave at once; after as many there may be more.</param>
+/// <param name="alarm">Without one, an empty table is checked rarely.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Hears of batches that failed.</param>
-internal sealed class DispatchLoop(DispatchTurn turn, WakeSignal signal, int batchMax, TimeProvider time, ILogger logger)
+internal sealed class DispatchLoop(DispatchTurn turn, WakeSignal signal, int batchMax, Alarm alarm, TimeProvider time, ILogger logger)
 {
     /// <summary>How often an empty table is checked for rows of a replica that failed between its commit and the send.</summary>
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>How often rows that could not be sent are retried.</summary>
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
@@ -56,8 +58,14 @@ internal sealed class DispatchLoop(DispatchTurn turn, WakeSignal signal, int bat
         {
             if (loop.Failure is not null)
             {
+                alarm.Raise();
+
                 // A commit of this process shows that the database is back.
                 await signal.WaitAsync(SweepInterval, token);
+            }
+            else if (turn.IsIdle && !alarm.IsRaised)
+            {
+                turn.ExpectsRows = await RestAsync(token);
             }
             else if (sent is null || sent < batchMax)
             {
@@ -66,5 +74,16 @@ internal sealed class DispatchLoop(DispatchTurn turn, WakeSignal signal, int bat
                 turn.ExpectsRows = await signal.WaitAsync(pause, token) || looksSoon;
             }
         }
+    }
+
+    /// <summary>The calm pause. True if this process has written rows.</summary>
+    private async Task<bool> RestAsync(CancellationToken cancellation)
+    {
+        using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task<bool> written = signal.WaitAsync(CalmInterval, ended.Token);
+        await alarm.PauseAsync(TimeSpan.Zero, CalmInterval, cancellation, written);
+        await ended.CancelAsync();
+        await ((Task)written).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return written is { IsCompletedSuccessfully: true, Result: true };
     }
 }

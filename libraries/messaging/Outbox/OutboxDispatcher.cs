@@ -13,6 +13,7 @@ using Quorate.Hosting.Logging;
 using Quorate.Hosting.Sql;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Outbox;
 
@@ -23,7 +24,7 @@ namespace Quorate.Hosting.Outbox;
 /// </summary>
 internal sealed class OutboxDispatcher(
     IDatabase database, TablePrefix tables, OutboxSignal signal, BusConnection bus, IEnumerable<IUndeliveredMessages> undelivered, ICrashPoint crash,
-    Instruments instruments, TimeProvider time, ILogger<OutboxDispatcher> logger) : BackgroundService
+    Instruments instruments, Alarm alarm, TimeProvider time, ILogger<OutboxDispatcher> logger) : BackgroundService
 {
     public const int AttemptsMax = 5;
 
@@ -42,7 +43,7 @@ internal sealed class OutboxDispatcher(
     private readonly OutageLog _outage = new(logger, $"Sending from {tables.Outbox}", time);
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new DispatchLoop(_turn, signal.Messages, BatchMax, time, logger).RunAsync(DispatchAsync, CleanAsync, stoppingToken);
+        new DispatchLoop(_turn, signal.Messages, BatchMax, alarm, time, logger).RunAsync(DispatchAsync, CleanAsync, stoppingToken);
 
     private Task CleanAsync(CancellationToken cancellationToken) =>
         BusTablesCleaning.CleanAsync(database, tables, time.GetUtcNow(), cancellationToken);

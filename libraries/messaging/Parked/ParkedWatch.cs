@@ -26,6 +26,9 @@ public sealed class ParkedWatch(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
+    /// <summary>Each count logs in to the broker.</summary>
+    private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(30);
+
     /// <summary>What the queues of nodes begin with; the last part of such a name is one life of the node.</summary>
     private const string OfNodes = "executor.";
 
@@ -39,6 +42,8 @@ public sealed class ParkedWatch(
 
     /// <inheritdoc/>
     public ImmutableArray<MetricDefinition> Gauges => [MetricCatalogue.QueueDepth, MetricCatalogue.MessagesParked];
+
+    internal Alarm Alarm { get; init; } = new(time);
 
     /// <summary>What the last look counted: a scrape asks the broker nothing.</summary>
     public Task<IReadOnlyList<GaugeValue>> ReadAsync(CancellationToken cancellationToken)
@@ -55,7 +60,7 @@ public sealed class ParkedWatch(
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         new PeriodicLoop("Counting parked messages", time, logger) { LogFailure = ForgetCounts }
-            .EveryAsync(Interval, LookAsync, stoppingToken);
+            .RunAsync(LookAsync, token => Alarm.PauseAsync(Interval, CalmInterval, token), stoppingToken);
 
     /// <summary>The queue of a node without its life: each start of a node would be a new series for ever.</summary>
     private static string LabelOf(string queue) =>

@@ -12,6 +12,7 @@ using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Sql;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Replies;
 
@@ -22,7 +23,7 @@ namespace Quorate.Hosting.Replies;
 /// </summary>
 internal sealed class ReplyDispatcher(
     IDatabase database, TablePrefix tables, OutboxSignal signal, BusConnection bus, MessageRaiser raiser, TimeProvider time,
-    ILogger<ReplyDispatcher> logger) : BackgroundService
+    Alarm alarm, ILogger<ReplyDispatcher> logger) : BackgroundService
 {
     public const int AttemptsMax = 3;
     private const int BatchMax = 100;
@@ -37,7 +38,7 @@ internal sealed class ReplyDispatcher(
     private readonly OutageLog _outage = new(logger, $"Sending from {tables.ReplyOutbox}", time);
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new DispatchLoop(_turn, signal.Replies, BatchMax, time, logger)
+        new DispatchLoop(_turn, signal.Replies, BatchMax, alarm, time, logger)
             .RunAsync(DispatchAsync, static _ => Task.CompletedTask, stoppingToken);
 
     /// <summary>Sends one batch. Returns how many rows are done with; null when something waits and another replica has the turn.</summary>

@@ -10,7 +10,8 @@ internal sealed class Alarm(TimeProvider time)
     /// <summary>For how long an alarm lasts after it was last raised, and after the start of the process.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(15);
 
-    private readonly ChangeSignal _raised = new();
+    /// <summary>Ends the calm pauses; null unless one has begun since the last alarm.</summary>
+    private Signal? _raised;
     private long _raisedAt = time.GetTimestamp();
     private volatile bool _hasSource;
 
@@ -27,10 +28,7 @@ internal sealed class Alarm(TimeProvider time)
     public void Raise()
     {
         Volatile.Write(ref _raisedAt, time.GetTimestamp());
-        if (_hasSource)
-        {
-            _raised.Raise();
-        }
+        Interlocked.Exchange(ref _raised, null)?.Set();
     }
 
     /// <summary>The pause between two polls.</summary>
@@ -40,11 +38,12 @@ internal sealed class Alarm(TimeProvider time)
     /// <param name="wake">Ends either pause early.</param>
     public async Task PauseAsync(TimeSpan alert, TimeSpan calm, CancellationToken cancellation, Task? wake = null)
     {
-        Task raised = _raised.Next;
-        bool isRaised = IsRaised;
+        // The alarm can begin before the signal exists, so it is read again.
+        Signal? signal = IsRaised ? null : LazyInitializer.EnsureInitialized(ref _raised, static () => new());
+        Task? raised = IsRaised ? null : signal?.Task;
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task delay = DelayAsync(isRaised || alert > calm ? alert : calm, ended.Token);
-        await Task.WhenAny(delay, isRaised ? delay : raised, wake ?? delay);
+        Task delay = DelayAsync(raised is null || alert > calm ? alert : calm, ended.Token);
+        await Task.WhenAny(delay, raised ?? delay, wake ?? delay);
 #pragma warning disable CA1849 // CancelAsync would leave the synchronization context.
         ended.Cancel();
 #pragma warning restore CA1849

@@ -12,7 +12,7 @@ namespace Quorate.Machine.Service;
 /// <summary>quorate-machine. The units run each job as a process of its own, so that a stuck repair cannot delay the pair.</summary>
 internal static class MachineProgram
 {
-    private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(40);
 
     public static async Task<int> Main(string[] args)
     {

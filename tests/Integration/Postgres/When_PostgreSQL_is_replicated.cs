@@ -10,6 +10,7 @@ using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
+using Quorate.Hosting.Timing;
 using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Hosting;
 using Quorate.Tests.Integration.Quorum;
@@ -60,6 +61,28 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
         await First.PromoteAsync();
         await lamps.SwitchAsync("hall");
         await Eventually.HoldsAsync("the running process follows a second failover", () => !lamps.Reports.IsEmpty);
+    }
+
+    [Fact]
+    public async Task The_probe_of_a_replica_wakes_a_process_that_probes_rarely()
+    {
+        SkippingClock clock = new();
+        Alarm alarm = new(clock);
+        alarm.Arm();
+        await using IDatabase replica = DatabaseFactory.Create(Options.Database, null, null, search: new(alarm, IsDetector: true));
+        await using IDatabase scheduler = DatabaseFactory.Create(Options.Database, null, null, search: new(alarm, IsDetector: false));
+        Assert.Equal((First.Port, First.Port), (await PortAsync(replica), await PortAsync(scheduler)));
+        await Eventually.HoldsAsync("the scheduler rests from all servers, and the replica from the standby", () =>
+        {
+            clock.Skip(Alarm.Duration);
+            return clock.LongPauses >= 3;
+        });
+
+        await First.StopAsync();
+        await Second.PromoteAsync();
+
+        await Eventually.HoldsAsync("the scheduler follows", () =>
+            ((PostgresDatabase)scheduler).LastPrimary?.Address.EndsWith($":{Second.Port}", StringComparison.Ordinal) == true);
     }
 
     [Fact]
@@ -338,5 +361,25 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
     {
         await using DbConnection connection = await database.OpenAsync();
         return await connection.ExecuteScalarAsync<int>("SELECT inet_server_port()");
+    }
+
+    /// <summary>Its timestamps can jump, and its calm pauses never end.</summary>
+    private sealed class SkippingClock : TimeProvider
+    {
+        private long _skipped;
+        private int _longPauses;
+
+        public int LongPauses => Volatile.Read(ref _longPauses);
+
+        public void Skip(TimeSpan time) => Interlocked.Add(ref _skipped, (long)(time.TotalSeconds * TimestampFrequency));
+
+        public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _skipped);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            bool isLong = dueTime > TimeSpan.FromSeconds(5);
+            Interlocked.Add(ref _longPauses, isLong ? 1 : 0);
+            return base.CreateTimer(callback, state, isLong ? Timeout.InfiniteTimeSpan : dueTime, period);
+        }
     }
 }

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core.Peers;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Peers;
 using Quorate.Tests.Integration.Engines;
 
@@ -59,6 +60,22 @@ public sealed class When_the_leader_key_is_released : IAsyncLifetime
         Assert.Equal(["config", "members/a", "sync"], after.All.Keys.Except([PatroniKeys.ReleasedKey]));
         Assert.Equal(Sync, after.All["sync"].Value);
         Assert.True(after.RevisionOf("sync") > before.RevisionOf("sync"));
+    }
+
+    [Fact]
+    public async Task A_watch_reports_the_change_and_fails_with_its_member()
+    {
+        using HttpMessageInvoker http = new(new SocketsHttpHandler { UseProxy = false });
+        using SemaphoreSlim reports = new(0);
+        Task watching = new EtcdClient(http, new(Url), Timeout, TimeProvider.System, default).WatchAsync(() => reports.Release());
+        Assert.True(await reports.WaitAsync(Timeout));
+
+        await PutAsync("quorate/leader", "b");
+
+        Assert.True(await reports.WaitAsync(Timeout));
+        await _etcd!.DisposeAsync(); // set in InitializeAsync
+        _etcd = null;
+        await Assert.ThrowsAnyAsync<IOException>(() => watching.WaitAsync(Timeout));
     }
 
     private static LeaderRelease Decide(PatroniKeys keys) => Assert.IsType<LeaderRelease>(LeaderRelease.Decide(keys, "a:5432", 2).Release);

@@ -52,6 +52,9 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     /// <summary>True where the schedulers appoint successors.</summary>
     public bool HasSuccessors { get; init; } = seed >= Schedule.FirstSuccessorSeed;
 
+    /// <summary>The servers of a pair have an alarm either always or never. Safety must not depend on it.</summary>
+    public bool HasPairAlarm { get; init; } = seed % 3 != 1;
+
     public bool IsTold => transcript is not null;
 
     /// <summary>Called with each life that ended, so that its sessions and deliveries end too.</summary>

@@ -87,6 +87,8 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
 
     public bool IsMaintenance => Whole is { Facts.IsMaintenance: true } && !_world.Breaks(Mutation.PairIgnoresMaintenance);
 
+    public bool IsAlarmed => _world.HasPairAlarm;
+
     public PairState? State { get; private set; }
 
     public bool IsUncompared => Database.IsUncompared();

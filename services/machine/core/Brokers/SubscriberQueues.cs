@@ -5,11 +5,11 @@ using Quorate.Machine.Core.Repair;
 
 namespace Quorate.Machine.Core.Brokers;
 
-/// <summary>The queues that people's programs have declared, from <c>rabbitmqctl list_queues</c>.</summary>
+/// <summary>The queues that people's programs have declared, in the form of <c>rabbitmqctl list_queues</c>.</summary>
 internal sealed partial class SubscriberQueues(IEnumerable<JsonNode> listed)
 {
-    /// <summary>The columns that are needed.</summary>
-    public static readonly string[] Columns = ["name", "messages", "message_bytes", "consumers", "arguments"];
+    /// <summary>Matches their names.</summary>
+    public const string Pattern = $"^{Named}|{Unnamed}";
 
     private const string Named = @"(operator|observer|responder)\.";
     private const string Unnamed = @"^amq\.gen|_bus_";
@@ -73,6 +73,6 @@ internal sealed partial class SubscriberQueues(IEnumerable<JsonNode> listed)
     /// <summary>A count that the queue does not have, as while it is down, is an empty text.</summary>
     private static long? Number(JsonNode? value) => value is JsonValue plain && plain.TryGetValue(out long number) ? number : null;
 
-    [GeneratedRegex($"^{Named}|{Unnamed}")]
+    [GeneratedRegex(Pattern)]
     private static partial Regex Subscriber();
 }

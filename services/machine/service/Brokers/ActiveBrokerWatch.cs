@@ -11,6 +11,10 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
     /// <summary>A broker that has just become active is busy with all clients' handshakes, and may be silent this much longer.</summary>
     private const int SettlingFactor = 3;
 
+
+    /// <summary>An alarm follows missed heartbeats, so the first test after it waits only this part of the usual time.</summary>
+    private const int HeadStart = 6;
+
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(10);
 
     /// <summary>A change makes all clients reconnect, so on busy machines it would overload the next broker too.</summary>
@@ -23,6 +27,7 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
 
     private (string Term, string Server, BrokerProbe Probe, Moment Since)? _watched;
     private Moment? _sinceWorked;
+    private bool _hasWorked;
     private volatile string? _failedTerm;
     private volatile bool _isTestOutdated;
     private volatile bool _isPortClosed;
@@ -44,8 +49,10 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
 
         if (_watched is var (term, active, probe, since))
         {
-            // A successful retest ends a network outage, whose length must not count against the broker.
-            _sinceWorked = _isTestOutdated ? machine.Mark() : _sinceWorked;
+            bool isWoken = _hasWorked && machine.Alarm.IsRaised && _sinceWorked?.Elapsed > silenceMax / 2;
+
+            // Neither a calm pause nor a network outage, which a successful retest ends, counts against the broker.
+            _sinceWorked = _isTestOutdated || _hasWorked ? machine.Mark() : _sinceWorked;
             _isTestOutdated = false;
             await (_isPortClosed ? probe.DisposeAsync() : ValueTask.CompletedTask);
             _isPortClosed = false;
@@ -54,14 +61,16 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
             bool isEnded;
             do
             {
-                await ((Task)test).WaitAsync(half, machine.Host.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                isEnded = test.IsCompleted;
+                await ((Task)test).WaitAsync(isWoken ? half / HeadStart : half, machine.Host.Time)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                (isEnded, isWoken) = (test.IsCompleted, false);
                 bool isTolerated = Works(test) || await IsOnlySlowAsync(active, half) || Works(test) || _isTestOutdated;
                 Note(isTolerated ? null : term, term);
             }
             while (!isEnded);
 
-            _sinceWorked = await test == BrokerState.Works ? machine.Mark() : _sinceWorked;
+            _hasWorked = await test == BrokerState.Works;
+            _sinceWorked = _hasWorked ? machine.Mark() : _sinceWorked;
         }
     }
 

@@ -1,3 +1,4 @@
+using Quorate.Hosting.Timing;
 using Quorate.Machine.Core.Brokers;
 using Quorate.Machine.Core.Repair;
 using Quorate.Machine.Service.Engines.Broker;
@@ -18,6 +19,9 @@ internal sealed class BrokerProxy : IAsyncDisposable
 
     private static readonly TimeSpan ReviewInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Between two reads of etcd while there is no alarm. A change of a key raises one.</summary>
+    private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StatusInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RestartWaitMax = TimeSpan.FromMinutes(1);
 
@@ -26,7 +30,7 @@ internal sealed class BrokerProxy : IAsyncDisposable
     private readonly Forwarder _port;
     private readonly OwnBroker _own;
     private readonly ActiveBrokerWatch _watch;
-    private readonly SemaphoreSlim _failed = new(0);
+    private readonly ChangeSignal _failed = new();
     private volatile BrokerChoice? _choice;
     private (string Text, Moment At)? _written;
     private Moment? _sinceRead;
@@ -49,8 +53,12 @@ internal sealed class BrokerProxy : IAsyncDisposable
         await using BrokerProxy proxy = new(machine);
         onReady();
         await await Task.WhenAny(
-            Loops.RepeatAsync(proxy.TestOwnAsync, CheckInterval, machine),
-            Loops.RepeatAsync(() => proxy._watch.TestAsync(proxy._choice), proxy._silenceMax / TestsPerSilence, machine),
+            machine.FollowAlarmAsync(),
+            EtcdAlarm.RunAsync(() => new(machine.Node, machine) { Scope = BrokerChoice.Scope }, machine),
+            Loops.RepeatAsync(proxy.TestOwnAsync, CheckInterval, machine, calmPause: BrokerProbe.CalmInterval),
+            Loops.RepeatAsync(
+                () => proxy._watch.TestAsync(proxy._choice), proxy._silenceMax / TestsPerSilence, machine,
+                calmPause: BrokerProbe.CalmInterval),
             Loops.RepeatAsync(() => proxy._watch.TestPortAsync(proxy._choice), ActiveBrokerWatch.PortInterval, machine),
             Loops.RepeatAsync(proxy.ReviewAsync, ReviewInterval, machine));
     }
@@ -60,12 +68,15 @@ internal sealed class BrokerProxy : IAsyncDisposable
         await _port.DisposeAsync();
         await _own.DisposeAsync();
         await _watch.DisposeAsync();
-        _failed.Dispose();
     }
 
     private bool Complains(BrokerChoice choice) => choice.Active == _machine.Node ? _own.KeepsFailing : _watch.HasFailed(choice);
 
-    private void Wake() => _ = _failed.CurrentCount == 0 ? _failed.Release() : 0;
+    private void Wake()
+    {
+        _machine.Alarm.Raise();
+        _failed.Raise();
+    }
 
     private async Task TestOwnAsync()
     {
@@ -85,9 +96,10 @@ internal sealed class BrokerProxy : IAsyncDisposable
             _written = (status, _machine.Mark());
         }
 
+        Task failed = _failed.Next;
         if (CheckInterval - _sinceRead?.Elapsed is { Ticks: > 0 } rest && _choice is { } known && !Complains(known))
         {
-            await _failed.WaitAsync(rest, _machine.Cancellation);
+            await _machine.Alarm.PauseAsync(rest, known.Active is null ? rest : CalmInterval, _machine.Cancellation, failed);
         }
 
         // A request that etcd has forwarded to its lost leader gets no response, so the first attempts are short.
@@ -98,6 +110,7 @@ internal sealed class BrokerProxy : IAsyncDisposable
         if (await etcd.TryReadAsync() is not { } keys)
         {
             _failedReads++;
+            _machine.Alarm.Raise();
             return;
         }
 

@@ -17,7 +17,15 @@ internal sealed class OwnBroker(LocalMachine machine) : IAsyncDisposable
     public bool IsActive
     {
         get => _isActive;
-        set => (_isEmpty, _isActive) = (_isEmpty && !value && !_isActive, value);
+        set
+        {
+            bool isChanged = value != _isActive;
+            (_isEmpty, _isActive) = (_isEmpty && !value && !_isActive, value);
+            if (isChanged)
+            {
+                machine.Alarm.Raise();
+            }
+        }
     }
 
     /// <summary>It can serve clients.</summary>

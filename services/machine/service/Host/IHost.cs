@@ -1,3 +1,5 @@
+using Quorate.Machine.Core;
+
 namespace Quorate.Machine.Service.Host;
 
 /// <summary>The operating system and the network of one machine. Units and accounts are managed through its programs.</summary>
@@ -10,6 +12,9 @@ internal interface IHost
 
     /// <summary>Empty if the file is missing.</summary>
     string Read(string path);
+
+    /// <summary>Reads a file of <see cref="MachineJson"/>. The result may be shared, and must not be changed.</summary>
+    T? Parse<T>(string path) where T : class => MachineJson.Read<T>(Read(path));
 
     /// <summary>The first line of a file in /proc or /sys; empty if the kernel lacks it.</summary>
     string ReadKernel(string path);

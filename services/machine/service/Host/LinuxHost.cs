@@ -5,6 +5,7 @@ using System.Text;
 using Npgsql;
 using Quorate.Hosting.Access;
 using Quorate.Hosting.Files;
+using Quorate.Machine.Core;
 
 namespace Quorate.Machine.Service.Host;
 
@@ -17,6 +18,12 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
 
     private static readonly TimeSpan ConnectionTimeMax = TimeSpan.FromSeconds(10);
 
+    /// <summary>Longer than the calm pauses, so that a poll needs no TLS handshake.</summary>
+    private static readonly TimeSpan IdleTimeMax = TimeSpan.FromSeconds(25);
+
+    /// <summary>By path, of which there are a few.</summary>
+    private readonly ConcurrentDictionary<string, (string Text, object? Value)> _parsed = new();
+
     /// <summary>By connection string, of which there are a few for each server.</summary>
     private readonly ConcurrentDictionary<string, NpgsqlDataSource> _databases = new();
 
@@ -26,7 +33,7 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
     {
         UseProxy = false,
         ConnectTimeout = ConnectionTimeMax,
-        PooledConnectionIdleTimeout = ConnectionTimeMax,
+        PooledConnectionIdleTimeout = IdleTimeMax,
         SslOptions =
         {
             CertificateChainPolicy = Certificates.TrustOnly(Cluster.Authority),
@@ -42,6 +49,13 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
         new LocalMachine(this, default).Layout.Role.IsWitness ? EngineUnit.Etcd.CertificateFile : MachinePaths.CertificateFile;
 
     public string Read(string path) => File.Exists(path) ? File.ReadAllText(path) : "";
+
+    public T? Parse<T>(string path) where T : class
+    {
+        string text = Read(path);
+        return _parsed.TryGetValue(path, out (string Text, object? Value) last) && last.Text == text && last.Value is T value
+            ? value : (T?)(_parsed[path] = (text, MachineJson.Read<T>(text))).Value;
+    }
 
     public string ReadKernel(string path) => File.Exists(path) ? LinesOf(path).FirstOrDefault("") : "";
 

@@ -1,3 +1,4 @@
+using Quorate.Hosting.Timing;
 using Quorate.Machine.Core.Repair;
 using Quorate.Quorum.Drivers;
 
@@ -7,9 +8,12 @@ namespace Quorate.Machine.Service.Host;
 internal sealed record LocalMachine(IHost Host, CancellationToken Cancellation)
 {
     /// <summary>Appended to a connection string that is used every few seconds.</summary>
-    public const string Pooled = ";Pooling=true;No Reset On Close=true";
+    public const string Pooled = ";Pooling=true;No Reset On Close=true;Max Auto Prepare=8";
 
     private const string DatabaseDefaults = "Pooling=false;Timeout=4;Command Timeout=4;Cancellation Timeout=-1;";
+
+    /// <summary>Never ends, unless <see cref="FollowAlarmAsync"/> runs.</summary>
+    public Alarm Alarm => field ??= new(Host.Time);
 
     public MachineStore Store => new(this);
 
@@ -42,6 +46,9 @@ internal sealed record LocalMachine(IHost Host, CancellationToken Cancellation)
 
     /// <summary>The lease time of <see cref="ConfigurationFile"/>.</summary>
     public TimeSpan Lease => MachineFiles.Lease(path => Host.Read(path == MachinePaths.ClusterConf ? ConfigurationFile : path));
+
+    /// <summary>Follows the alarm of this machine's quorum replica until cancelled.</summary>
+    public Task FollowAlarmAsync() => AlarmFollower.RunAsync(Alarm, new($"http://127.0.0.1:{Ports.QuorumLocal}"), Cancellation);
 
     /// <summary>For work that must be completed.</summary>
     public LocalMachine Uncancelled() => new(Host, CancellationToken.None);

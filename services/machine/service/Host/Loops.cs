@@ -24,12 +24,13 @@ internal static class Loops
         }
     }
 
-    /// <summary>Repeats a step with a fixed pause. An expected failure is logged once, and does not end the loop.</summary>
+    /// <summary>Repeats a step. An expected failure is logged once and raises the alarm, but does not end the loop.</summary>
     /// <param name="isLong">The step can include repairs, so the watchdog allows it more time than any repair takes.</param>
     /// <param name="isDone">Ends the loop earlier.</param>
+    /// <param name="calmPause">Replaces the pause while there is no alarm.</param>
     public static Task RepeatAsync(
         Func<Task> step, TimeSpan pause, LocalMachine machine, bool isLong = false, Func<bool>? isDone = null,
-        [CallerArgumentExpression(nameof(step))] string name = "")
+        TimeSpan? calmPause = null, [CallerArgumentExpression(nameof(step))] string name = "")
     {
         string? lastFailure = null;
         return RunAsync(RoundAsync, machine.Host.Time, machine.Cancellation, (name, isLong ? LongStepMax : pause), isDone);
@@ -40,6 +41,11 @@ internal static class Loops
             {
                 await step();
                 lastFailure = null;
+                if (calmPause is { } calm)
+                {
+                    await machine.Alarm.PauseAsync(pause, calm, machine.Cancellation);
+                    return TimeSpan.Zero;
+                }
             }
             catch (OperationCanceledException) when (machine.Cancellation.IsCancellationRequested)
             {
@@ -53,6 +59,7 @@ internal static class Loops
                 }
 
                 lastFailure = failure.Message;
+                machine.Alarm.Raise();
             }
 
             return pause;

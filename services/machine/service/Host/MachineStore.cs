@@ -138,7 +138,7 @@ internal sealed class MachineStore(LocalMachine machine)
     {
         try
         {
-            return machine.Host.Exists(path) ? MachineJson.Read<T>(machine.Host.Read(path)) : null;
+            return machine.Host.Exists(path) ? machine.Host.Parse<T>(path) : null;
         }
         catch (JsonException failure)
         {

@@ -37,6 +37,9 @@ internal interface IPairMachine : IFencingServer
     /// <summary>As of the last read of this server's database.</summary>
     bool IsMaintenance { get; }
 
+    /// <summary>True during an alarm of this process.</summary>
+    bool IsAlarmed { get; }
+
     /// <inheritdoc cref="PairReport.HasSpace"/>
     bool HasSpace { get; }
 

@@ -37,6 +37,8 @@ internal sealed class PairMachine(
 
     public bool IsMaintenance => facts.IsMaintenance;
 
+    public bool IsAlarmed => machine.Alarm.IsRaised;
+
     public bool HasSpace => ReadDisk().HasSpace;
 
     public bool HasDatabase => ReadDisk().HasDatabase;

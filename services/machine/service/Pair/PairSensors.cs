@@ -7,11 +7,17 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProv
 {
     private static readonly TimeSpan ReadIntervalMax = TimeSpan.FromSeconds(1);
 
+    /// <summary>Between two readings without an alarm, while the last one and the peer's reports show that all is well.</summary>
+    private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(5);
+
     private volatile Heard? _heard;
     private volatile Read? _read;
     private volatile bool _hasAsked;
     private volatile object? _silence;
     private volatile Checked? _checked;
+    private volatile Read? _calmRead;
+    private volatile bool _isResting;
+    private long _readAt;
     private int _changes;
     private Heard? _countedReport;
     private Read? _countedRead;
@@ -43,6 +49,7 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProv
         bool isAwaited = reading is { Keys: { IsStrict: true, IsPaused: false } } && !reading.IsInSync(before.Names.Self);
         (_countedReport, _countedRead, _countedAt) = (heard, read, now);
         _silence = before.IsArmed && !isPeerAlive && before.Silence >= before.Timing.HeartbeatInterval * 2 ? _silence ?? new() : null;
+        _calmRead = reading is not null && IsCalm(before, reading) ? read : null;
         return before with
         {
             Peer = heard?.Report,
@@ -53,12 +60,18 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProv
             Handicap = _silence is null ? null
                 : _checked is { } last && last.Silence == _silence ? last.Handicap : new("has not finished its heuristics"),
             SinceFenceFailure = isPeerAlive ? null : before.SinceFenceFailure + step,
-            WithoutQuorum = fresh is not null || before.RecentPeer is null ? TimeSpan.Zero : before.WithoutQuorum + step,
+            WithoutQuorum = fresh is not null || _isResting || before.RecentPeer is null
+                ? TimeSpan.Zero : before.WithoutQuorum + step,
             Unread = fresh is null ? before.Unread + step : TimeSpan.Zero,
             OutOfSync = isAwaited ? before.OutOfSync + step : TimeSpan.Zero,
             IsLeader = reading is null ? before.IsLeader : reading.Keys.Leader == before.Names.Self,
         };
     }
+
+    private static bool IsCalm(PairSituation now, EtcdReading reading) =>
+        (now.IsArmed || now.HasWitness) && !now.IsLeaving && now.PeerAge < now.Timing.HeartbeatInterval
+        && now.Peer is { Phase: PairPhase.Member, MissesPeer: false } peer && peer.Term == now.State.Term && peer.IsLeader != now.IsLeader
+        && reading is { Voters.Length: > 1, Learners.IsEmpty: true, Keys.Leader: not null } && reading.AreInSync(now.Names);
 
     private async Task<TimeSpan> AskAsync(CancellationToken cancellation)
     {
@@ -74,7 +87,14 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProv
     private async Task<TimeSpan> ReadAsync(CancellationToken cancellation)
     {
         int changes = Volatile.Read(ref _changes);
-        _read = new(await etcd.ReadAsync(cancellation), changes);
+        _isResting = !machine.IsAlarmed && _calmRead is { } calm && ReferenceEquals(calm, _read) && calm.Changes == changes
+            && time.GetElapsedTime(_readAt) < CalmInterval;
+        if (!_isResting)
+        {
+            _readAt = time.GetTimestamp();
+            _read = new(await etcd.ReadAsync(cancellation), changes);
+        }
+
         TimeSpan interval = machine.Timing.HeartbeatInterval;
         return interval < ReadIntervalMax ? interval : ReadIntervalMax;
     }

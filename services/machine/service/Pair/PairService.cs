@@ -3,6 +3,7 @@ using System.Net;
 using Quorate.Hosting.Settings;
 using Quorate.Machine.Core;
 using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Service.Engines.Broker;
 using Quorate.Quorum.Drivers;
 
 namespace Quorate.Machine.Service.Pair;
@@ -53,11 +54,12 @@ internal sealed class PairService(LocalMachine machine)
         PairLoop loop = new(first, pair, new PairEtcd(names, machine.Host, () => facts.Timing.Ttl), agents, machine.Host.Time);
         Task[] loops =
         [
+            running.FollowAlarmAsync(),
             loop.RunAsync(stop.Token),
             channel.ServeAsync(() => loop.Report is { } own ? gate.Complete(own, loop.Current.IsLeaving) : null, stop.Token),
             Loops.RepeatAsync(facts.RefreshAsync, CheckInterval, running, isLong: true),
             Loops.RepeatAsync(new EraWatch(loop, running).ReviewAsync, CheckInterval, running, isLong: true),
-            Loops.RepeatAsync(gate.TestAsync, CheckInterval, running),
+            Loops.RepeatAsync(gate.TestAsync, CheckInterval, running, calmPause: BrokerProbe.CalmInterval),
             Loops.RepeatAsync(() => ReviewAsync(loop, gate), ReviewInterval, running),
         ];
         Task ended = await Task.WhenAny([.. loops, Task.Delay(Timeout.Infinite, stopping)]);

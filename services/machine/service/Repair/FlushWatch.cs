@@ -25,6 +25,11 @@ internal sealed class FlushWatch(LocalMachine machine)
 
         TimeSpan lease = machine.Lease;
         Measure(QuorumTiming.For(lease).HeartbeatInterval);
+        if (_history.WereSlow.Contains(true))
+        {
+            machine.Alarm.Raise();
+        }
+
         if (_history.NeedsMoreTime is { } isSlow && (isSlow || _mayBeListed))
         {
             _mayBeListed = true;

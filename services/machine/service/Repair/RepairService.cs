@@ -37,6 +37,11 @@ internal static class RepairService
         {
             bool wasDown = watch.Problem is not null;
             await watch.CheckAsync();
+            if (watch.Problem is not null)
+            {
+                machine.Alarm.Raise();
+            }
+
             await (wasDown != (watch.Problem is not null) ? ReportAsync() : Task.CompletedTask);
         }
 
@@ -68,16 +73,18 @@ internal static class RepairService
         // Each engine has its own loop, so that a long repair delays no other check.
         Task[] loops =
         [
+            machine.FollowAlarmAsync(),
+            EtcdAlarm.RunAsync(() => machine.Cluster.RunsDatabase(machine.Node) ? EtcdCluster.OfPatroni(machine) : null, machine),
             .. watches.Select(watch => Loops.RepeatAsync(() => CheckAsync(watch), CheckInterval, machine, isLong: true)),
             Loops.RepeatAsync(new PrimaryWatch(machine).CheckAsync, PrimaryWatch.Interval, machine, isLong: true),
             Loops.RepeatAsync(subscribers.CheckAsync, SubscriberWatch.Interval, machine, isLong: true),
             Loops.RepeatAsync(new DrainWatch(machine).CheckAsync, CheckInterval, machine),
             Loops.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
-            Loops.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
+            Loops.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine, calmPause: MachineInterval),
             Loops.RepeatAsync(new PasswordWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
             Loops.RepeatAsync(() => PermissionWatch.CheckAsync(machine), MachineInterval, machine, isLong: true),
             Loops.RepeatAsync(definitions.CheckAsync, CheckInterval, machine, isLong: true),
-            Loops.RepeatAsync(() => Task.Run(flushes.CheckAsync), FlushHistory.Interval, machine, isLong: true),
+            Loops.RepeatAsync(() => Task.Run(flushes.CheckAsync), FlushHistory.Interval, machine, isLong: true, calmPause: MachineInterval),
             Loops.RepeatAsync(settings.CheckAsync, IgnoredSettingsWatch.Interval, machine),
             Loops.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
             Loops.RepeatAsync(() => checks.CheckAsync(IsEngineDown()), MachineInterval, machine, isLong: true),

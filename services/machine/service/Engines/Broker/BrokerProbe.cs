@@ -12,6 +12,9 @@ namespace Quorate.Machine.Service.Engines.Broker;
 /// <summary>Tests one broker by publishing a message. It keeps its connection between tests.</summary>
 internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncDisposable
 {
+    /// <summary>The pause between two tests while there is no alarm. A broker that ends the connection raises one.</summary>
+    public static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(4);
+
     private const string Queue = BrokerInspection.ProbeQueue;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
@@ -19,6 +22,7 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
 
     /// <summary>An independent broker has no majority to lose, so most tests spare its disk.</summary>
     private static readonly TimeSpan StoreInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CalmStoreInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan DeclareInterval = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan EchoInterval = TimeSpan.FromSeconds(5);
@@ -61,7 +65,8 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
         try
         {
             IChannel channel = _channel is { IsOpen: true } ? _channel : await ConnectAsync(limit.Token);
-            bool stores = Stores && !(_isIndependent && _sinceStored?.Elapsed < StoreInterval);
+            bool stores = Stores
+                && !(_isIndependent && _sinceStored?.Elapsed < (machine.Alarm.IsRaised ? StoreInterval : CalmStoreInterval));
             await channel.BasicPublishAsync("", stores ? Queue : "", mandatory: stores, ReadOnlyMemory<byte>.Empty, limit.Token).AsTask()
                 .WaitAsync(limit.Token);
             _sinceStored = stores ? machine.Mark() : _sinceStored;
@@ -75,6 +80,7 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
         catch (Exception failure) when (IsFailure(failure))
         {
             cancellation.ThrowIfCancellationRequested();
+            machine.Alarm.Raise();
             BrokerState state = failure.GetBaseException() is AuthenticationFailureException ? BrokerState.Empty
                 : _connection is not { IsOpen: true } ? BrokerState.Down
                 : _isBlocked ? BrokerState.Blocked : BrokerState.Stalled;
@@ -156,6 +162,15 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
         string text = Encoding.UTF8.GetString(connection.ServerProperties?["version"] as byte[] ?? []);
         Version = Version.TryParse(text, out Version? version) ? version : null;
         connection.ConnectionBlockedAsync += (_, _) => Task.FromResult(_isBlocked = true);
+        connection.ConnectionShutdownAsync += (_, shutdown) =>
+        {
+            if (shutdown.Initiator != ShutdownInitiator.Application)
+            {
+                machine.Alarm.Raise();
+            }
+
+            return Task.CompletedTask;
+        };
         IChannel channel = await connection.CreateChannelAsync(new(true, publisherConfirmationTrackingEnabled: true), cancellation);
         if (!Stores)
         {

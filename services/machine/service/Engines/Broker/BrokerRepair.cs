@@ -10,6 +10,7 @@ namespace Quorate.Machine.Service.Engines.Broker;
 internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
 {
     private static readonly TimeSpan InspectionInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan CalmInspectionInterval = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan DoubtInterval = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(2);
 
@@ -146,7 +147,10 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
             || _inspection.Queues.Any(queue => (queue.IsShared || queue.IsTemporary) && !(queue.Runs && queue.HasLeader));
         bool isUrgent = _inspectedFor.Length == 0
             || (tests != _inspectedFor && (states[0] == BrokerState.Blocked || _inspection?.Members == 1));
-        if (!isUrgent && _sinceInspection.Elapsed < (isInDoubt || tests != _inspectedFor ? DoubtInterval : InspectionInterval))
+
+        // Only a cluster has queues that an inspection must remove before they expire.
+        TimeSpan usual = IsIndependent && !machine.Alarm.IsRaised ? CalmInspectionInterval : InspectionInterval;
+        if (!isUrgent && _sinceInspection.Elapsed < (isInDoubt || tests != _inspectedFor ? DoubtInterval : usual))
         {
             return;
         }

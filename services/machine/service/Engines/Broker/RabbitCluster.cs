@@ -102,11 +102,6 @@ internal sealed class RabbitCluster(LocalMachine machine, string? server = null)
         await machine.TryRunAsync(["nice", Control, "export_definitions", "-", "--silent"], TimeMax) is { } text
             ? JsonNode.Parse(text) : null;
 
-    /// <summary>Empty if the broker is unavailable.</summary>
-    public async Task<JsonNode[]> TryListQueuesAsync(string[] columns) =>
-        await machine.TryRunAsync(["nice", Control, "list_queues", "--formatter", "json", "--silent", .. columns], TimeMax)
-            is { } text ? EngineApi.Items(JsonNode.Parse(text)) : [];
-
     /// <summary>Removes a stopped broker and its queue replicas.</summary>
     public async Task RemoveAsync(string node)
     {

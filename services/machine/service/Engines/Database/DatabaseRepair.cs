@@ -14,11 +14,16 @@ internal sealed class DatabaseRepair(LocalMachine machine) : IEngineRepair
     private static readonly TimeSpan HandOverInterval = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan SettingsInterval = TimeSpan.FromMinutes(1);
 
+    /// <summary>A probe costs a login and two TLS handshakes with Patroni, so without an alarm it is made only this often.</summary>
+    private static readonly TimeSpan CalmInterval = TimeSpan.FromSeconds(20);
+
     private readonly SuccessionWatch _succession = new(machine);
     private bool _isSuperseded;
     private (long Position, long Megabytes) _progress;
     private Moment? _sinceHandOver;
     private Moment? _sinceSettings;
+    private Moment? _sinceWorked;
+    private string? _role;
 
     public EngineUnit Unit => EngineUnit.Database;
 
@@ -26,12 +31,19 @@ internal sealed class DatabaseRepair(LocalMachine machine) : IEngineRepair
 
     public async Task<Diagnosis> DiagnoseAsync(bool mayChange)
     {
+        if (await IsUnchangedAsync() && _sinceWorked?.Elapsed < CalmInterval)
+        {
+            return Diagnosis.Working;
+        }
+
+        _sinceWorked = null;
         DatabaseProbe local = await ProbeAsync(machine.Node);
         _isSuperseded = await _succession.IsSupersededAsync(local) || machine.Host.Exists(BootFiles.Obsolete);
         if (local is { Works: true, IsPaused: false } && !_isSuperseded)
         {
             _progress = default;
             await (mayChange ? MaintainAsync(local) : Task.CompletedTask);
+            _sinceWorked = machine.Mark();
             return Diagnosis.Working;
         }
 
@@ -76,6 +88,16 @@ internal sealed class DatabaseRepair(LocalMachine machine) : IEngineRepair
         _progress = default;
         await DatabasePrograms.SelectAsync(programs, machine);
         await Unit.StartAsync(machine);
+    }
+
+    /// <summary>True if there is no alarm, and a lasting session sees the same role and WAL receiver as in the previous round.</summary>
+    private async Task<bool> IsUnchangedAsync()
+    {
+        string? before = _role;
+        _role = machine.Alarm.IsRaised || machine.Host.Exists(BootFiles.Obsolete) ? null : (await machine.QueryAsync(
+            DatabaseAccess.WriterConnection(machine.Cluster, machine.Node) + LocalMachine.Pooled,
+            "SELECT concat(pg_is_in_recovery(), (SELECT pid FROM pg_stat_wal_receiver))").OrNullAsync())?[0][0] as string;
+        return _role is not null && _role == before;
     }
 
     private async Task MaintainAsync(DatabaseProbe local)

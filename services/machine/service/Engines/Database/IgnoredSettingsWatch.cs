@@ -16,6 +16,9 @@ internal sealed class IgnoredSettingsWatch(LocalMachine machine)
 
     private string[] _ignored = [];
 
+    /// <summary>The configuration of which Patroni was last found to ignore nothing.</summary>
+    private string? _accepted;
+
     public ServerProblem? Problem { get; private set; }
 
     public async Task CheckAsync()
@@ -37,10 +40,16 @@ internal sealed class IgnoredSettingsWatch(LocalMachine machine)
     {
         try
         {
-            return (await EtcdCluster.OfPatroni(machine).TryReadAsync())?.All.GetValueOrDefault(PatroniKeys.ConfigKey).Value is { } text
-                && JsonNode.Parse(text) is JsonObject stored
-                && await EngineApi.ProbeAsync(PatroniCluster.Url(machine.Node, "config"), machine) is { } seen
-                ? [.. PatroniSettings.FindIgnored(stored, seen)] : [];
+            if ((await EtcdCluster.OfPatroni(machine).TryReadAsync())?.All.GetValueOrDefault(PatroniKeys.ConfigKey).Value is not { } text
+                || text == _accepted || JsonNode.Parse(text) is not JsonObject stored
+                || await EngineApi.ProbeAsync(PatroniCluster.Url(machine.Node, "config"), machine) is not { } seen)
+            {
+                return [];
+            }
+
+            string[] ignored = [.. PatroniSettings.FindIgnored(stored, seen)];
+            _accepted = ignored.Length == 0 && !machine.Alarm.IsRaised ? text : null;
+            return ignored;
         }
         catch (Exception malformed) when (malformed is JsonException or ArgumentException)
         {

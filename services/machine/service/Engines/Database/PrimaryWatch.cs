@@ -21,6 +21,9 @@ internal sealed class PrimaryWatch(LocalMachine machine)
     private static readonly string Filler = new('.', 32 * 1024);
 
     private static readonly TimeSpan CalmPause = TimeSpan.FromSeconds(2);
+
+    /// <summary>Added to that without an alarm. The replica raises one if the primary is late, and a complaint does so too.</summary>
+    private static readonly TimeSpan RestTime = TimeSpan.FromSeconds(13);
     private static readonly TimeSpan OwnTestMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FirstTestMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ConfirmationMax = TimeSpan.FromSeconds(4);
@@ -46,7 +49,19 @@ internal sealed class PrimaryWatch(LocalMachine machine)
         }
 
         _calmRounds = isCalm ? _calmRounds + 1 : 0;
-        await (isCalm ? machine.DelayAsync(CalmPause) : Task.CompletedTask);
+        if (!isCalm)
+        {
+            machine.Alarm.Raise();
+            return;
+        }
+
+        await machine.DelayAsync(CalmPause);
+        if (!machine.Alarm.IsRaised)
+        {
+            // So rare a round always logs in.
+            _calmRounds = 0;
+            await machine.Alarm.PauseAsync(TimeSpan.Zero, RestTime, machine.Cancellation);
+        }
     }
 
     /// <summary>On a standby. True if the primary is usable.</summary>

@@ -64,4 +64,7 @@ public sealed record HeartbeatAnswer
 
     /// <summary>Over HTTP, the nodes from which the replica has missed a heartbeat; null for none.</summary>
     public IReadOnlyList<NodeName>? SilentNodes { get; init; }
+
+    /// <summary>True for an extension by a replica whose database works, where a commit would have changed nothing (S21).</summary>
+    public bool IsRoutine { get; init; }
 }

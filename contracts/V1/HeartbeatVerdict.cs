@@ -16,8 +16,8 @@ public enum HeartbeatVerdict
     Refused,
 
     /// <summary>
-    /// This replica cannot commit the renewal and votes to extend the lease (rule S15). Sent only over HTTP, and only for a heartbeat with
-    /// <see cref="NodeHeartbeat.FailsafeReplicas"/>.
+    /// This replica has not committed the renewal and votes to extend the lease (rules S15, S21). It is sent only for a heartbeat with
+    /// <see cref="NodeHeartbeat.FailsafeReplicas"/>, and counts as a vote only over HTTP.
     /// </summary>
     Extended,
 }

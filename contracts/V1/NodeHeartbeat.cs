@@ -71,6 +71,9 @@ public sealed record NodeHeartbeat : IJsonOnDeserialized
     /// <summary>True while a takeover waits for this renewal. A replica that may extend the lease then awaits no commit.</summary>
     public bool IsUrgent { get; init; }
 
+    /// <summary>True if all replicas renewed the previous heartbeat and no order has arrived since. It needs no commit (S21).</summary>
+    public bool IsRoutine { get; init; }
+
     /// <summary>True if read from JSON that has neither of the two fields of 0.5.0. Later releases always write the flag.</summary>
     internal bool IsFromUnsupportedRelease { get; private set; }
 

@@ -371,4 +371,13 @@ internal enum Mutation
 
     /// <summary>S20: a node that has a server's extension does not ask the witness for its vote.</summary>
     WitnessNotAsked,
+
+    /// <summary>S21: a heartbeat is renewed from memory although its node has received an order, so no beat follows the decision.</summary>
+    AlwaysRoutine,
+
+    /// <summary>S21: a replica that misses a node does not ask the others to store its heartbeats.</summary>
+    RenewalsNotRequested,
+
+    /// <summary>S21: a replica remembers a position that it has only read, and that a crash can undo.</summary>
+    ReadPositionRemembered,
 }

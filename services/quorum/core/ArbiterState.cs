@@ -42,9 +42,18 @@ public sealed record ArbiterState
     /// <summary>The nodes without which an operator started the cluster. Quorum does not need their votes until they rejoin.</summary>
     internal ImmutableArray<NodeName> Excused { get; init; } = [];
 
+    /// <summary>Grows with each beat of a replica that misses the heartbeats of a live node (rule S21).</summary>
+    internal long RenewalRequests { get; init; }
+
     /// <summary>True while leases may be given at all.</summary>
     public bool MayGrant => IsQuorate && IsTrusted;
 
     /// <summary>A cluster that never was.</summary>
     public static ArbiterState New { get; } = new() { Era = 1, Generation = 0, IsQuorate = false, FormedAt = 0, Sequence = 0, IsTrusted = true };
+
+    /// <summary>True if the two differ at most in <see cref="Sequence"/>.</summary>
+    internal bool HasTermsOf(ArbiterState other) =>
+        this with { Sequence = other.Sequence, Drained = other.Drained, DrainRequests = other.DrainRequests, Excused = other.Excused }
+            == other
+        && Drained.SequenceEqual(other.Drained) && DrainRequests.SequenceEqual(other.DrainRequests) && Excused.SequenceEqual(other.Excused);
 }

@@ -91,4 +91,9 @@ public sealed record LeaseRow
 
     /// <summary>The row after it ended or was lost.</summary>
     public LeaseRow Become(LeaseState state, DateTimeOffset now, string reason) => this with { State = state, Since = now, Reason = reason };
+
+    /// <summary>True if the two differ at most in their sequences.</summary>
+    internal bool HasTermsOf(LeaseRow other) =>
+        this with { Sequence = other.Sequence, GrantedSequence = other.GrantedSequence, Problems = other.Problems } == other
+        && (Problems ?? []).SequenceEqual(other.Problems ?? []);
 }

@@ -5,7 +5,7 @@ using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Quorum.Core;
 
-/// <summary>What a replica read right after its own beat committed, and when by its own monotonic clock.</summary>
+/// <summary>What a replica read in one tick, and when by its own monotonic clock.</summary>
 public sealed record Reading
 {
     /// <summary>Just before the rows were requested. What was true before and is true in them was true until here at least.</summary>
@@ -46,4 +46,7 @@ public sealed record Reading
 
     /// <summary>How many other replicas have ever reported to this one.</summary>
     internal int Peers { get; init; }
+
+    /// <summary>True if the heartbeats of a live node do not arrive at this replica.</summary>
+    internal bool MissesNode { get; init; }
 }

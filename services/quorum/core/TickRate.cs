@@ -15,9 +15,13 @@ public static class TickRate
     public static TimeSpan IntervalAfter(Reading reading, QuorumTiming timing)
     {
         TimeSpan idle = timing.BeatGap - SlackMin < IdleMax ? timing.BeatGap - SlackMin : IdleMax;
-        bool isIdle = reading is { Arbiter: { IsQuorate: true, IsTrusted: true }, Fences.IsEmpty: true }
-            && reading.Rows.All(row => row.HasEnded || RenewsOnTime(row));
-        return isIdle && idle > timing.TickInterval ? idle : timing.TickInterval;
+        return IsIdle(reading, timing) && idle > timing.TickInterval ? idle : timing.TickInterval;
+    }
+
+    /// <summary>True if the cluster is quorate, nothing is being fenced, and this replica has just renewed every node.</summary>
+    internal static bool IsIdle(Reading reading, QuorumTiming timing)
+    {
+        return reading is { Arbiter.MayGrant: true, Fences.IsEmpty: true } && reading.Rows.All(row => row.HasEnded || RenewsOnTime(row));
 
         bool RenewsOnTime(LeaseRow row) => row.State == LeaseState.Live && row.GrantedSequence == row.Sequence
             && reading.RenewedAt.TryGetValue(Fact.Silent(row), out TimeSpan renewed)

@@ -56,7 +56,7 @@ public static class TimeFencing
 
     /// <summary>When the next row will be due; null when none waits for a time.</summary>
     public static TimeSpan? NextAt(Watch watch, Reading reading, ClusterConfiguration configuration) =>
-        Unextendable(reading).Min(row => WaitFor(row, reading.Arbiter, HasFenceDevice(row, reading, configuration)) is { } wait ? watch.HeldAt(FactOf(row), wait) : null);
+        Unextendable(reading).Min(row => WaitOf(row, watch, reading, configuration) is { } wait ? watch.HeldAt(FactOf(row), wait) : null);
 
     /// <summary>True when the guard's word is enough: what the incarnation runs ends with its lease, its stop deadline and its watchdog time.</summary>
     internal static bool EndsByTime(LeaseRow row, bool hasFenceDevice) => row.IsSelfFencing && (!hasFenceDevice || row.Watchdog > TimeSpan.Zero);
@@ -66,7 +66,20 @@ public static class TimeFencing
         reading.Rows.Where(row => !reading.MissingReports.ContainsKey(row.Node));
 
     private static bool IsDue(LeaseRow row, Watch watch, Reading reading, ClusterConfiguration configuration) =>
-        WaitFor(row, reading.Arbiter, HasFenceDevice(row, reading, configuration)) is { } wait && watch.HeldFor(FactOf(row)) >= wait;
+        watch.HeldFor(FactOf(row)) >= WaitOf(row, watch, reading, configuration);
+
+    /// <summary>How long <see cref="FactOf"/> must have been true.</summary>
+    /// <remarks>
+    /// The reports for a lost row already cover the stop after its last extension, so only the ride-through has to follow them. The whole
+    /// wait must still follow the loss, which covers its last grant.
+    /// </remarks>
+    private static TimeSpan? WaitOf(LeaseRow row, Watch watch, Reading reading, ClusterConfiguration configuration)
+    {
+        TimeSpan? wait = WaitFor(row, reading.Arbiter, HasFenceDevice(row, reading, configuration));
+        return wait is { } whole && FactOf(row).Kind == FactKind.Unrenewable
+            && watch.HeldAt(Fact.Lost(row), whole) - watch.HeldAt(FactOf(row), TimeSpan.Zero) is { } rest && rest < whole
+            ? new[] { rest, RideThroughWait(row) }.Max() : wait;
+    }
 
     /// <summary>
     /// Also where the configuration has none any more and a device was already asked for this incarnation: a device that fails, or whose name was

@@ -25,16 +25,12 @@ internal sealed class HeartbeatIntake : BackgroundService
     private readonly ReplicaTiming _timing;
     private readonly ReplicaView _view;
     private readonly ISilenceWitness _witness;
-    private readonly Func<bool> _isBusAlive;
+    private readonly NodeHearing _hearing;
     private readonly TimeProvider _time;
     private readonly ILogger<HeartbeatIntake> _logger;
     private readonly RefusalsTold _refusals;
     private readonly OutageLog _outage;
-    private Hearing _hearing = Hearing.Nothing;
     private bool _hadGap;
-    private long? _busWorksSince;
-    private BusEvidence? _busEvidence;
-    private volatile BuslessNodes _busless = BuslessNodes.None;
 
     public HeartbeatIntake(
         IQuorumStore store, ActiveConfiguration configuration, ReplicaTiming timing, ReplicaView view, Func<bool> isBusAlive,
@@ -46,7 +42,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         _timing = timing;
         _view = view;
         _witness = witness;
-        _isBusAlive = isBusAlive;
+        _hearing = new NodeHearing(timing, view, isBusAlive, time);
         _time = time;
         _refusals = new RefusalsTold(time);
         _logger = logger;
@@ -56,7 +52,25 @@ internal sealed class HeartbeatIntake : BackgroundService
     /// <summary>How long a heartbeat waits for those that the other nodes sent at the same time, to share their commit.</summary>
     public TimeSpan GatherTime { get; set; }
 
-    private TimeSpan BusGrace => _timing.Longest.BusGrace;
+    /// <summary>
+    /// Takes note of a heartbeat without storing it. Returns the grant that it would earn, or null unless that would leave
+    /// <paramref name="row"/> as it is (rule S21).
+    /// </summary>
+    public HeartbeatAnswer? Foresee(NodeHeartbeat heartbeat, LeaseRow row)
+    {
+        if (!IsUsual(heartbeat) || row.State != LeaseState.Live || row.Incarnation != heartbeat.Incarnation)
+        {
+            return null;
+        }
+
+        _witness.Hear(heartbeat);
+        Witness(heartbeat);
+        // The node may know a later beat of another replica. The next tick compares that position with the database.
+        LeaseRow renewed = Admission.Renewed(
+            row with { GrantedSequence = 0 }, _hearing.Mark(heartbeat) with { HighestArbiter = null }, _view.Arbiter);
+        return _hearing.Judge(heartbeat) is null && renewed.GrantedSequence == heartbeat.Sequence && renewed.HasTermsOf(row)
+            ? AnswerOf(heartbeat, renewed) : null;
+    }
 
     /// <summary>Waits for what the heartbeat earned; null when it could not be stored or too many wait already.</summary>
     public async Task<HeartbeatAnswer?> AskAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
@@ -64,12 +78,12 @@ internal sealed class HeartbeatIntake : BackgroundService
         if (IsUsual(heartbeat))
         {
             _witness.Hear(heartbeat);
+            _view.RequireBeat();
         }
 
         // Until then what this replica remembers was not compared with the database, which may be an old one (rule S14).
         await _view.WaitForFirstLookAsync(_timing.Longest.Ttl, _time, cancellationToken);
-        PendingHeartbeat pending = new(!IsUsual(heartbeat) ? heartbeat
-            : _busless.Mark(heartbeat, _view.Rows.GetValueOrDefault(heartbeat.Node), _time.GetElapsedTime(0), BusGrace));
+        PendingHeartbeat pending = new(!IsUsual(heartbeat) ? heartbeat : _hearing.Mark(heartbeat));
         if (!_waiting.TryAdd(pending))
         {
             _logger.TooManyHeartbeats(HeartbeatQueue.WaitingMax);
@@ -112,10 +126,19 @@ internal sealed class HeartbeatIntake : BackgroundService
     {
         long began = _time.GetTimestamp();
         // With slow commits, a node can also be waiting for an earlier batch that has not ended.
-        _hearing = Interlocked.Exchange(ref _hadGap, false) || _waiting.IsOverlapping ? Hearing.AfterGap : _hearing;
+        if (Interlocked.Exchange(ref _hadGap, false) || _waiting.IsOverlapping)
+        {
+            _hearing.Forget();
+        }
+
         try
         {
-            batch.ForEach(pending => Witness(pending.Heartbeat));
+            List<bool> areAhead = batch.ConvertAll(pending => Witness(pending.Heartbeat));
+            if (areAhead.Contains(true))
+            {
+                _view.Kick();
+            }
+
             Dictionary<PendingHeartbeat, string?> deafness = batch.ToDictionary(pending => pending, pending => Judge(pending.Heartbeat));
             List<PendingHeartbeat> usual = [.. batch.Where(pending => deafness[pending] is null && IsUsual(pending.Heartbeat))];
             HashSet<PendingHeartbeat> open = [.. batch];
@@ -146,45 +169,26 @@ internal sealed class HeartbeatIntake : BackgroundService
         }
     }
 
-    /// <summary>Takes over how far a node saw the arbiter count; if that is further than it is now, the ticker looks at once (rule S14).</summary>
-    private void Witness(NodeHeartbeat heartbeat)
+    /// <summary>Notes the position that a node has seen. Returns true if the last tick saw an earlier one (rule S14).</summary>
+    private bool Witness(NodeHeartbeat heartbeat)
     {
-        if (Admission.FindFault(heartbeat) is null && _configuration.Current.FindNode(heartbeat.Node) is not null)
+        if (Admission.FindFault(heartbeat) is not null || _configuration.Current.FindNode(heartbeat.Node) is null)
         {
-            ArbiterSight witnessed = ArbiterSight.Of(heartbeat.HighestArbiter);
-            _view.Note(witnessed);
-            _view.Heartbeats[heartbeat.Node] = heartbeat;
-            if (_view.Arbiter.IsTrusted && witnessed.IsAheadOf(_view.Arbiter))
-            {
-                _view.Kick();
-            }
+            return false;
         }
+
+        ArbiterSight witnessed = ArbiterSight.Of(heartbeat.HighestArbiter);
+        _view.Note(witnessed);
+        _view.Heartbeats[heartbeat.Node] = heartbeat;
+        return _view.Arbiter.IsTrusted && witnessed.IsAheadOf(_view.Arbiter);
     }
 
     private bool IsUsual(NodeHeartbeat heartbeat) =>
         !heartbeat.Leaving && Admission.FindFault(heartbeat) is null && _configuration.Current.FindNode(heartbeat.Node) is not null;
 
-    private string? Judge(NodeHeartbeat heartbeat)
-    {
-        if (Admission.FindFault(heartbeat) is not null || _configuration.Current.FindNode(heartbeat.Node) is null)
-        {
-            return null;
-        }
-
-        _busWorksSince = _isBusAlive() ? _busWorksSince ?? _time.GetTimestamp() : null;
-        TimeSpan now = _time.GetElapsedTime(0);
-        _busEvidence = BusEvidence.Note(_busEvidence, heartbeat, now, BusGrace);
-        LeaseRow? stored = _view.Rows.GetValueOrDefault(heartbeat.Node);
-        TimeSpan? busWorkedFor = BuslessNodes.Excludes(heartbeat, stored) ? null
-            : _busWorksSince is { } since ? _time.GetElapsedTime(since) : _busEvidence?.WorkedFor(now, BusGrace);
-        TimeSpan ttl = _timing.Longest.Ttl;
-        (Hearing next, string? deafness) = _hearing.Judge(heartbeat, stored?.Ttl > ttl ? stored.Ttl : ttl, BusGrace, busWorkedFor);
-        // Without another node as evidence, this replica's own bus counts, but only after a longer silence.
-        TimeSpan? workedAt =
-            new[] { _busEvidence?.Until, busWorkedFor >= BusGrace / 2 ? now - (BusGrace / 2) : null }.Max();
-        (_hearing, _busless) = (next, _busless.Note(heartbeat, now - next.BusSilence(heartbeat), workedAt, BusGrace));
-        return deafness;
-    }
+    private string? Judge(NodeHeartbeat heartbeat) =>
+        Admission.FindFault(heartbeat) is null && _configuration.Current.FindNode(heartbeat.Node) is not null
+            ? _hearing.Judge(heartbeat) : null;
 
     private async Task RenewAsync(List<PendingHeartbeat> usual, HashSet<PendingHeartbeat> open, CancellationToken cancellationToken)
     {

@@ -16,7 +16,7 @@ internal interface ILeaseStore
     Task TraceAsync(NodeName node, Incarnation incarnation, string? trace);
     Task<IReadOnlyDictionary<NodeName, string>> TracesAsync(IEnumerable<(NodeName Node, Incarnation Incarnation)> lives);
     Task AdmitAsync(LeaseRow row);
-    Task<StateRow> BeatAsync(string replica, DateTimeOffset now);
+    Task<StateRow> BeatAsync(string replica, DateTimeOffset now, bool requestsRenewals);
     Task<bool> AdvanceAsync(long fromGeneration, MembershipTransition next);
     Task RestrainAsync(ArbiterState state);
     Task DistrustAsync();

@@ -212,14 +212,16 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
 
     /// <summary>A replica's own beat, and the arbiter's count with it.</summary>
     /// <returns>The arbiter with that count.</returns>
-    public async Task<StateRow> BeatAsync(string replica, DateTimeOffset now) => (await connection.QuerySingleAsync<StateRecord>(
+    public async Task<StateRow> BeatAsync(string replica, DateTimeOffset now, bool requestsRenewals) =>
+        (await connection.QuerySingleAsync<StateRecord>(
         $"""
         INSERT INTO quorum_replica_beat (replica, tie_breaker_beat, lease_terms_beat, beat, beaten_at) VALUES (@replica, 1, 1, 1, @now)
         ON CONFLICT (replica) DO UPDATE SET tie_breaker_beat = quorum_replica_beat.beat + 1,
             lease_terms_beat = quorum_replica_beat.beat + 1, beat = quorum_replica_beat.beat + 1, beaten_at = excluded.beaten_at;
-        UPDATE quorum_state SET sequence = sequence + 1 WHERE id = 1 RETURNING {StateRecord.Columns}
+        UPDATE quorum_state SET sequence = sequence + 1, renewal_requests = renewal_requests + @requests WHERE id = 1
+        RETURNING {StateRecord.Columns}
         """,
-        new { replica, now }, transaction)).ToRow();
+        new { replica, now, requests = requestsRenewals ? 1 : 0 }, transaction)).ToRow();
 
     /// <summary>The next generation, if the one it follows is still the newest.</summary>
     public async Task<bool> AdvanceAsync(long fromGeneration, MembershipTransition next) =>

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Data.Common;
-using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
@@ -29,7 +28,7 @@ internal sealed class MembershipTicker(
     Generations generations, ILogger<MembershipTicker> logger)
     : BackgroundService
 {
-    private readonly ReservedStore _beats = new(store, connectionsMax: 2, timing);
+    private readonly TickReader _reader = new(store, configuration, timing, options, failsafe, view, witness, time, generations, logger);
     private readonly long _begun = failsafe.Begun;
     private readonly OffReportReview _offReports = new(store, view, logger);
     private Watch _watch = Watch.Nothing;
@@ -82,7 +81,8 @@ internal sealed class MembershipTicker(
 
     private async Task TickAsync(CancellationToken cancellationToken)
     {
-        (Reading reading, MembershipChanged? membership, IReadOnlyList<MaintenanceRequest> requests) = await BeatAsync(cancellationToken);
+        (Reading reading, MembershipChanged? membership, IReadOnlyList<MaintenanceRequest> requests) =
+            await _reader.ReadAsync(cancellationToken);
         _plannedFencing?.Dispose();
         view.Note(ArbiterSight.Of(reading.Arbiter));
         timing.Follow(configuration.Current, reading.Rows, failsafe.Leases);
@@ -98,6 +98,7 @@ internal sealed class MembershipTicker(
             Silence.NextAt(_watch, reading),
             TimeFencing.NextAt(_watch, reading, configuration.Current),
             FencingDue.NextAt(_watch, reading, configuration.Current, timing.Current),
+            failsafe.NextReportAt(reading.EndedAt),
         }.Min();
         DateTimeOffset now = time.GetUtcNow();
         ImmutableArray<LeaseRow> fenced = TimeFencing.FindDue(_watch, reading, configuration.Current, now);
@@ -116,75 +117,6 @@ internal sealed class MembershipTicker(
         fencing.Offer(_deferral.Ready);
         await _offReports.RunAsync(Monotonic, cancellationToken);
         await maintenance.AnswerAsync(requests, cancellationToken);
-    }
-
-    private async Task<(Reading Reading, MembershipChanged? Membership, IReadOnlyList<MaintenanceRequest> Requests)> BeatAsync(CancellationToken cancellationToken)
-    {
-        ArbiterSight highest = view.Highest;
-        await using IQuorumConnection work = await _beats.Current.BeginAsync(cancellationToken);
-        StateRow state = await work.Leases.BeatAsync(options.Replica, time.GetUtcNow());
-        ArbiterState beaten = state.State;
-        bool hasGoneBack = beaten.IsTrusted && highest.IsAheadBefore(beaten);
-        if (hasGoneBack)
-        {
-            // With the beat: nobody sees a count that goes on as if nothing had been forgotten.
-            await work.Leases.DistrustAsync();
-        }
-
-        // At once, for the beat holds the one row that every replica needs: should this process be frozen before, all would wait for it.
-        await (hasGoneBack ? work.CommitAsync(cancellationToken) : CommitTimedAsync(work, cancellationToken));
-        if (hasGoneBack)
-        {
-            await SayItWentBackAsync(beaten, highest, cancellationToken);
-        }
-
-        TimeSpan beganAt = Monotonic;
-        TickRows rows = await work.ReadTickAsync();
-        configuration.HasOlderReplica = rows.OlderReplicas > 0;
-        if (rows.ConfigurationDigest != configuration.Current.Digest)
-        {
-            await work.RefreshAsync(configuration);
-        }
-
-        IReadOnlyList<FenceRow> fences = rows.OpenFences > 0 ? await work.Fences.ReadOpenAsync() : [];
-        await ReadFenceDevicesAsync(work, rows);
-        IReadOnlyList<MaintenanceRequest> requests = rows.MaintenanceRequests > 0 ? await work.ReadMaintenanceRequestsAsync() : [];
-        Reading reading = new()
-        {
-            BeganAt = beganAt,
-            RenewedAt = view.Renewals.Values.ToImmutableDictionary(seen => seen.Silence, seen => time.GetElapsedTime(_begun, seen.SeenAt)),
-            EndedAt = Monotonic,
-            Arbiter = beaten with { IsTrusted = beaten.IsTrusted && !hasGoneBack },
-            Rows = rows.Leases,
-            Fences = [.. fences],
-        };
-        int era = Math.Max(view.Highest.Era, beaten.Era);
-        reading = witness.Annotate(await failsafe.ObserveAsync(reading, era, configuration.Current, work));
-        return (reading with { RenewalsFailed = view.TakeRenewalsFailed() }, state.Membership, requests);
-    }
-
-    /// <summary>A commit that fails counts as a whole ttl: a renewal has the same timeout, and would have failed too.</summary>
-    private async Task CommitTimedAsync(IQuorumConnection work, CancellationToken cancellationToken)
-    {
-        (TimeSpan began, TimeSpan duration) = (Monotonic, timing.Current.Ttl);
-        try
-        {
-            await work.CommitSharedAsync(cancellationToken);
-            duration = Monotonic - began;
-        }
-        finally
-        {
-            view.NoteCommit(duration, timing.Current.Ttl);
-        }
-    }
-
-    private async Task ReadFenceDevicesAsync(IQuorumConnection connection, TickRows rows)
-    {
-        bool hasDevices = configuration.Current.Nodes.Any(node => node.HasFenceDevice);
-        view.FenceEvidence = rows.Evidence;
-        bool mayBeFencing = hasDevices && rows.OpenFences > 0;
-        view.Fencing = view.Fencing.Next(mayBeFencing ? [.. await connection.Fences.ReadRunningAsync()] : [], Monotonic);
-        generations.FenceWarnings = hasDevices && rows.FenceWarnings > 0 ? await connection.ReadFenceWarningsAsync() : [];
     }
 
     private MembershipSituation SituationOf(ArbiterState arbiter, MembershipChanged? previous, ImmutableArray<LeaseRow> rows) =>
@@ -248,20 +180,5 @@ internal sealed class MembershipTicker(
         {
             _plannedFencing = time.CreateTimer(_ => fencing.Offer(ready), null, dueAt - now, Timeout.InfiniteTimeSpan);
         }
-    }
-
-    /// <summary>Only the replica that noticed says it; all read it from the row.</summary>
-    private async Task SayItWentBackAsync(ArbiterState beaten, ArbiterSight highest, CancellationToken cancellationToken)
-    {
-        ArbiterSight standing = ArbiterSight.Of(beaten);
-        (string stored, string seen) = (standing.ToString(), highest.ToString());
-        logger.ArbiterWentBack(stored, seen);
-        await store.RunAsync(
-            async work =>
-            {
-                await work.Leases.NoteArbiterAsync("went back", standing, highest, $"noticed by {options.Replica}", time.GetUtcNow());
-                await work.RaiseAsync(CatalogueMessage.ArbiterWentBack, node: null, stored, seen);
-            },
-            cancellationToken);
     }
 }

@@ -103,6 +103,7 @@ public static class QuorumHost
         });
         AddFencing(services, options);
         PeerServices.Add(services, options);
+        services.AddSingleton<RoutineRenewals>();
         services.AddSingleton<MaintenanceAnswers>();
         services.AddSingleton<OrderKeeper>();
         services.AddSingleton<Generations>();

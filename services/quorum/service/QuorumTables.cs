@@ -92,5 +92,6 @@ internal static class QuorumTables
         "ALTER TABLE quorum_lease ADD COLUMN ride_through_sequence BIGINT NOT NULL DEFAULT 0",
         // Equals beat for a replica of 0.6.0 or later.
         "ALTER TABLE quorum_replica_beat ADD COLUMN lease_terms_beat BIGINT NOT NULL DEFAULT 0",
+        "ALTER TABLE quorum_state ADD COLUMN renewal_requests BIGINT NOT NULL DEFAULT 0",
     ];
 }

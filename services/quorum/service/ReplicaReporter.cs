@@ -76,8 +76,8 @@ internal sealed class ReplicaReporter(
 
     private static IEnumerable<LeaseExtension> Extensions(FailsafeLedger ledger, TimeSpan now) =>
         from lease in ledger.Leases
-        where lease.IsOpen && lease.Replicas.Ids.Contains(ledger.Replica) && ledger.ExtendedAt.ContainsKey(lease.Node)
-        let remaining = ledger.ExtendedAt[lease.Node] + lease.Ttl - now
+        where lease.IsOpen && lease.Replicas.Ids.Contains(ledger.Replica) && ledger.BridgedAt.ContainsKey(lease.Node)
+        let remaining = ledger.BridgedAt[lease.Node] + lease.Ttl - now
         where remaining > TimeSpan.Zero
         select new LeaseExtension
         {

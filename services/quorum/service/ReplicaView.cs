@@ -18,6 +18,7 @@ internal sealed class ReplicaView
     private Task? _firstLookRelay;
     private ArbiterSight _highest;
     private bool _renewalsFailed;
+    private bool _isBeatRequired;
     private volatile CommitTimes _commits = CommitTimes.None;
 
     public ArbiterState Arbiter { get; private set; } = ArbiterState.New;
@@ -43,6 +44,9 @@ internal sealed class ReplicaView
             }
         }
     }
+
+    /// <summary>As of the last tick that succeeded.</summary>
+    public Calm Calm { get; set; } = Calm.None;
 
     /// <summary>How long the arbiter has been distrusted, as this replica saw it; null while it is trusted.</summary>
     public TimeSpan? DistrustedFor { get; set; }
@@ -145,6 +149,8 @@ internal sealed class ReplicaView
     public bool NeedsTimelyGrants =>
         Rows.Values.Any(row => row.State == LeaseState.Live && Heartbeats.GetValueOrDefault(row.Node) is not { StartsOnExtension: true });
 
+    public TimeSpan LastCommitTime => _commits.Recent[^1];
+
     /// <inheritdoc cref="CommitTimes.Shortest"/>
     public TimeSpan CommitTime => _commits.Shortest;
 
@@ -184,14 +190,30 @@ internal sealed class ReplicaView
     }
 
     /// <summary>Something changed: evaluate now instead of at the next tick. Many kicks before that are one.</summary>
-    public void Kick() => _kicks.Writer.TryWrite(true);
+    public void Kick()
+    {
+        Volatile.Write(ref _isBeatRequired, true);
+        _kicks.Writer.TryWrite(true);
+    }
+
+    /// <summary>Makes the next tick commit a beat. It begins at once if the last one did not.</summary>
+    public void RequireBeat()
+    {
+        if (!Interlocked.Exchange(ref _isBeatRequired, true) && Calm.HasOnlyRead)
+        {
+            _kicks.Writer.TryWrite(true);
+        }
+    }
+
+    /// <summary>True once after <see cref="Kick"/> or <see cref="RequireBeat"/>.</summary>
+    public bool TakeBeatRequired() => Interlocked.Exchange(ref _isBeatRequired, false);
 
     /// <summary>When the next look at the database begins, unless something happens before; null during one.</summary>
     public DateTimeOffset? LooksAgainAt { get; private set; }
 
     public async Task WaitForTickAsync(TimeSpan interval, TimeProvider time, CancellationToken cancellationToken)
     {
-        using ITimer tick = time.CreateTimer(_ => Kick(), null, interval, Timeout.InfiniteTimeSpan);
+        using ITimer tick = time.CreateTimer(_ => _kicks.Writer.TryWrite(true), null, interval, Timeout.InfiniteTimeSpan);
         LooksAgainAt = time.GetUtcNow() + interval;
         try
         {

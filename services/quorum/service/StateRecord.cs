@@ -11,7 +11,7 @@ internal sealed class StateRecord
 {
     public const string ColumnsWithoutMembership =
         "era, generation, is_quorate, formed_at, sequence, is_trusted, is_maintenance, maintenance_change, is_locked, drained, "
-        + "drain_requests, excused";
+        + "drain_requests, excused, renewal_requests";
 
     public const string Columns = $"{ColumnsWithoutMembership}, membership";
 
@@ -39,6 +39,8 @@ internal sealed class StateRecord
 
     public string Excused { get; set; } = "[]";
 
+    public long RenewalRequests { get; set; }
+
     public string? Membership { get; set; }
 
     /// <summary>Names as the column holds them.</summary>
@@ -56,6 +58,7 @@ internal sealed class StateRecord
         IsMaintenance = IsMaintenance != 0,
         MaintenanceChange = MaintenanceChange,
         IsLocked = IsLocked != 0,
+        RenewalRequests = RenewalRequests,
         Drained = NamesIn(Drained),
         Excused = NamesIn(Excused),
         DrainRequests = [.. JsonSerializer.Deserialize(DrainRequests, QuorumJson.Default.DrainRequestArray) ?? []],

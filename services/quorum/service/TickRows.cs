@@ -7,13 +7,14 @@ using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Quorum.Service;
 
-/// <summary>What every tick reads, in one round trip: the leases, and which of the other tables need to be read.</summary>
+/// <summary>What every tick reads, in one round trip: the state, the leases, and which of the other tables need to be read.</summary>
 internal sealed class TickRows
 {
     /// <summary>A replica of 0.5.0 that is silent for so long delays nothing. Safety does not depend on it.</summary>
     private const string GoneAfterMilliseconds = "60000";
 
     private const string Query = $"""
+        SELECT {StateRecord.ColumnsWithoutMembership} FROM quorum_state WHERE id = 1;
         {LeaseStore.SelectCurrent};
         SELECT (SELECT digest FROM quorum_configuration ORDER BY version DESC LIMIT 1) AS configuration_digest,
             (SELECT COUNT(*) FROM quorum_fence WHERE state <> 'done') AS open_fences,
@@ -23,6 +24,9 @@ internal sealed class TickRows
             (SELECT COUNT(*) FROM quorum_maintenance WHERE result IS NULL) AS maintenance_requests;
         SELECT node, devices FROM quorum_fence_evidence
         """;
+
+    /// <summary>May not be durable yet.</summary>
+    public ArbiterState State { get; set; } = ArbiterState.New;
 
     public ImmutableArray<LeaseRow> Leases { get; set; }
 
@@ -42,8 +46,10 @@ internal sealed class TickRows
     public static async Task<TickRows> ReadAsync(DbConnection connection)
     {
         await using ResultSets results = await connection.QueryMultipleAsync(Query);
+        ArbiterState state = (await results.ReadSingleAsync<StateRecord>()).ToState();
         IEnumerable<LeaseRecord> leases = await results.ReadAsync<LeaseRecord>();
         TickRows rows = await results.ReadSingleAsync<TickRows>();
+        rows.State = state;
         rows.Leases = [.. leases.Select(record => record.ToRow())];
         rows.Evidence = (await results.ReadAsync<(string Node, string Devices)>())
             .ToImmutableDictionary(row => new NodeName(row.Node), row => FenceEvidence.Parse(row.Devices));

@@ -132,6 +132,21 @@ public sealed class When_a_witness_is_asked : IAsyncLifetime
         Assert.Equal(["server", "w0", "w32"], answers.Select(answer => answer.FailsafeReplica).Distinct());
     }
 
+    [Theory]
+    [InlineData("server other witness", false)]
+    [InlineData("server witness", true)]
+    public void It_votes_on_a_renewal_from_memory_only_if_the_servers_are_no_majority(string set, bool votes)
+    {
+        List<HeartbeatAnswer> answers = [];
+        WitnessVotes.Round round = new WitnessVotes().Begin(Heartbeat with { FailsafeReplicas = set.Split(' ') }, answers.Add);
+
+        round.TakeOfWitness(Answer("witness", HeartbeatVerdict.Extended));
+        NodeHeartbeat? request = round.TakeOfServer(Answer("server", HeartbeatVerdict.Extended) with { IsRoutine = true });
+
+        Assert.Null(request);
+        Assert.Equal([("server", true), ("witness", votes)], answers.Select(each => (each.FailsafeReplica, each.TtlMilliseconds > 0)));
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()

@@ -9,7 +9,6 @@ namespace Quorate.Tests.Simulation.Engine;
 internal sealed class Store
 {
     private const int LongestStatement = 1_800;
-    private const int CrashDelay = 100;
 
     private readonly Dictionary<string, object> _rows = [];
 
@@ -50,6 +49,9 @@ internal sealed class Store
 
     /// <summary>Selects the next row whose commit a crash undoes, if that commit does not wait.</summary>
     public string? DoomedPrefix { get; set; }
+
+    /// <summary>For how long such a commit is visible.</summary>
+    public int CrashDelay { get; set; } = 100;
 
     /// <summary>True once the database has lost committed data.</summary>
     public bool WasRestored { get; private set; }

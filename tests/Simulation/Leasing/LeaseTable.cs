@@ -105,9 +105,13 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
     public Task AdmitAsync(LeaseRow row) =>
         session.UpdateAsync<NodeLeases>(NodeLeases.KeyOf(row.Node), (_, leases) => (leases ?? NodeLeases.None).With(row));
 
-    public async Task<StateRow> BeatAsync(string replica, DateTimeOffset now)
+    public async Task<StateRow> BeatAsync(string replica, DateTimeOffset now, bool requestsRenewals)
     {
-        await UpdateStateAsync(state => state with { Sequence = Math.Max(state.Sequence, SequenceMin) + 1 });
+        requestsRenewals &= !IsOldVersion && !world.Breaks(Mutation.RenewalsNotRequested);
+        await UpdateStateAsync(state => state with
+        {
+            Sequence = Math.Max(state.Sequence, SequenceMin) + 1, RenewalRequests = state.RenewalRequests + (requestsRenewals ? 1 : 0),
+        });
         StateRow row = StateOf(session.Transaction);
         return world.Breaks(Mutation.FencesWhileInquorate) ? row with { State = row.State with { IsQuorate = true } } : row;
     }

@@ -57,7 +57,7 @@ internal sealed class QuorumReplica : IBusSender
                 node => node.Name, node => (bool?)(node.HasFenceDevice && (!_world.HasFabric || _world.Breaks(Mutation.StartInFailsafe))))),
         };
         view.Note(cluster.SavedPositions.GetValueOrDefault(host));
-        _store = new QuorumStore(cluster, Life, view, _isOldVersion) { Mutations = new(cluster, installation.Id, first) };
+        _store = new QuorumStore(cluster, Life, view, _isOldVersion) { Mutations = new(cluster, installation.Id, first, view) };
 
         // Mutations change a clock once the keeper has noted its start: two date extensions back, one makes the process seem old.
         long lag = 0;
@@ -85,7 +85,8 @@ internal sealed class QuorumReplica : IBusSender
         HeartbeatIntake intake = new(
             _store, configuration, timing, view, () => cluster.Network.Connects(host, Host.Broker), witness, time, Log<HeartbeatIntake>());
         _ends = Life.Create(() => new EndedIncarnations(_witness, view, timing, time));
-        _responder = new FailsafeResponder(intake, keeper, view, configuration, options, _ends, time, Log<FailsafeResponder>());
+        RoutineRenewals routine = new(intake, keeper, view, configuration, timing, time);
+        _responder = new FailsafeResponder(intake, keeper, view, configuration, options, _ends, routine, time, Log<FailsafeResponder>());
         OrderKeeper orders = new(time);
         Generations generations = new(configuration, timing, view, time, Log<MembershipTicker>());
         (FencingWorker fencing, FenceNodeConsumer fenceOrders, PowerDebts debts, VotedFence voted) =
@@ -119,7 +120,7 @@ internal sealed class QuorumReplica : IBusSender
             : failsafe;
         _consume = message => message switch
         {
-            NodeHeartbeat heartbeat => new HeartbeatHandler(intake, this).HandleAsync(Received(heartbeat), Delivery, default),
+            NodeHeartbeat heartbeat => new HeartbeatHandler(intake, routine, this).HandleAsync(Received(heartbeat), Delivery, default),
             ArbiterSeen seen => new PeerPositionHandler(view).HandleAsync(seen, Delivery, default),
             RequestMembership request =>
                 new RequestMembershipHandler(view, timing, options, this, time, new(reporter), _store, Log<RequestMembershipHandler>())
@@ -216,6 +217,7 @@ internal sealed class QuorumReplica : IBusSender
     private NodeHeartbeat Received(NodeHeartbeat heartbeat) => heartbeat with
     {
         FailsafeReplicas = _isOldVersion ? null : heartbeat.FailsafeReplicas,
+        IsRoutine = !_isOldVersion && (heartbeat.IsRoutine || _world.Breaks(Mutation.AlwaysRoutine)),
         Promise = _world.Breaks(Mutation.TtlLoweredAtOnce) ? heartbeat.Promise with { TtlMilliseconds = _cluster.Ttl } : heartbeat.Promise,
     };
 

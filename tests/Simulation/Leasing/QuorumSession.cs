@@ -40,6 +40,7 @@ internal sealed class QuorumSession(
 
     public Task<TickRows> ReadTickAsync() => session.ReadAsync(work => new TickRows
     {
+        State = mutations.ForTick(LeaseTable.StateOf(work).State),
         Leases = [.. leases.CurrentOf(work).Select(mutations.ForTick)],
         ConfigurationDigest = cluster.Configuration.Digest,
         Evidence = fences.EvidenceOf(work),

@@ -1,12 +1,13 @@
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Failsafe;
+using Quorate.Quorum.Service;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failsafe;
 
 namespace Quorate.Tests.Simulation.Leasing;
 
 /// <summary>The mutations that make the database return wrong rows to one replica.</summary>
-internal sealed class StoreMutations(SimulatedCluster cluster, string replica, QuorumTiming timing)
+internal sealed class StoreMutations(SimulatedCluster cluster, string replica, QuorumTiming timing, ReplicaView view)
 {
     /// <summary>A lease length that cancels every wait to which it is added.</summary>
     public static readonly TimeSpan NoWait = TimeSpan.FromHours(-1);
@@ -30,6 +31,12 @@ internal sealed class StoreMutations(SimulatedCluster cluster, string replica, Q
         : _world.Breaks(Mutation.ClosedLeaseExtended) && row.State == LeaseState.Lost && IsReported(row)
             ? row with { State = LeaseState.Live }
         : row;
+
+    public ArbiterState ForTick(ArbiterState state)
+    {
+        view.Note(_world.Breaks(Mutation.ReadPositionRemembered) ? ArbiterSight.Of(state) : default);
+        return state;
+    }
 
     public LeaseRow ForCommand(LeaseRow row) => _world.Breaks(Mutation.AcceptanceTooEarly) ? row with { Ttl = NoWait } : row;
 

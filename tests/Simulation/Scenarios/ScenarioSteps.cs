@@ -20,6 +20,8 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
     private readonly World _world = cluster.World;
     private readonly Operator _operator = new(cluster);
     private Action? _restore;
+    private int _beats;
+    private int _renewals;
     private int _requests;
 
     private Editor Editor => cluster.Editor ?? throw new InvalidOperationException("this step needs the option edits");
@@ -71,10 +73,14 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["commits-take", var milliseconds]: cluster.Store.FlushTime = NumberOf(milliseconds); break;
             case ["all-commits-take", var milliseconds]: cluster.Store.CommitTime = cluster.Store.FlushTime = NumberOf(milliseconds); break;
             case ["crash-before-flush-of", var rows]: cluster.Store.DoomedPrefix = rows; break;
+            case ["crashes-take", var milliseconds]: cluster.Store.CrashDelay = NumberOf(milliseconds); break;
             case ["planning-takes", var milliseconds]: _world.PlanningTime = NumberOf(milliseconds); break;
             case ["end-lock-session"]: cluster.Store.EndSessions(work => work.Locks.Contains(Placing.EvaluationLock.Name)); break;
             case ["back-up"]: var backup = cluster.Store.Keep(); _restore = () => cluster.Store.Restore(backup); break;
             case ["restore"]: _restore?.Invoke(); break;
+            case ["database-is", "trusted" or "distrusted"]: CheckTrust(step[1] == "trusted"); break;
+            case ["count-commits"]: cluster.Store.Committing += CountCommit; break;
+            case ["commits"]: _world.Note($"the replicas have committed {_beats} beats and {_renewals} renewals"); break;
             case ["accept"]: _operator.AcceptArbiter(); break;
             case ["maintenance", "on" or "off"]: SwitchMaintenance(step[1] == "on"); break;
             case ["ack", var node]:
@@ -111,6 +117,17 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
         foreach (NodeMachine machine in cluster.Machines.Where(machine => machine.LeasedIncarnation?.Value != $"{machine.Name}-1"))
         {
             _world.Violate($"{machine.Name} has lost its lease");
+        }
+    }
+
+    private void CountCommit(Transaction transaction, string key, object? before, object after) =>
+        (_beats, _renewals) = (_beats + (after is StateRow ? 1 : 0), _renewals + (after is NodeLeases ? 1 : 0));
+
+    private void CheckTrust(bool isExpected)
+    {
+        if (cluster.Arbiter.IsTrusted != isExpected)
+        {
+            _world.Violate(isExpected ? "a database that lost no acknowledged commit is distrusted" : "a loss of commits is not detected");
         }
     }
 

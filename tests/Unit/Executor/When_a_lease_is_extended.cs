@@ -13,6 +13,7 @@ public sealed class When_a_lease_is_extended
     private LeaseState _lease = LeaseState.None;
     private long _now;
     private bool? _permitsStart;
+    private bool _isRoutine;
 
     [Theory]
     [InlineData("a", "a", true)]
@@ -136,6 +137,40 @@ public sealed class When_a_lease_is_extended
         Assert.False(_lease.IsDeafSince(0));
     }
 
+    [Fact]
+    [Trait("Rule", "S21")]
+    public void Renewals_from_memory_are_not_failsafe_and_keep_their_replicas_in_the_set()
+    {
+        Beat(HeartbeatVerdict.Granted, "a b c", times: 2);
+        (_isRoutine, _permitsStart) = (true, true);
+
+        for (int round = 0; round < 100; round++)
+        {
+            Beat(HeartbeatVerdict.Granted, "a");
+            Beat(HeartbeatVerdict.Extended, "a b c", times: 10);
+        }
+
+        Assert.Equal((true, false, true), (_lease.PermitsStartAt(_now), _lease.IsInFailsafeAt(_now), _lease.Routine.IsRoutine));
+        Assert.Equal(ReplicaSet.Of("a", "b", "c"), _lease.Failsafe.Promise?.Current);
+    }
+
+    [Theory]
+    [Trait("Rule", "S21")]
+    [InlineData(HeartbeatVerdict.Granted, "a b c", false, true)]
+    [InlineData(HeartbeatVerdict.Granted, "a b c", true, false)]
+    [InlineData(HeartbeatVerdict.Granted, "a b", false, false)]
+    [InlineData(HeartbeatVerdict.Extended, "a b c", false, false)]
+    [InlineData(HeartbeatVerdict.Present, "a b c", false, false)]
+    public void A_heartbeat_is_routine_after_all_replicas_renewed_the_previous_one_and_no_order_came(
+        HeartbeatVerdict verdict, string responding, bool hasOrder, bool isRoutine)
+    {
+        Beat(HeartbeatVerdict.Granted, "a b c", times: 3);
+        Beat(verdict, responding);
+        _lease = hasOrder ? _lease with { Routine = _lease.Routine.WithNews() } : _lease;
+
+        Assert.Equal(isRoutine, _lease.WithSent(_now + Interval, _now + Interval).Routine.IsRoutine);
+    }
+
     private void Beat(HeartbeatVerdict verdict, string replicas, int times = 1)
     {
         for (int beat = 0; beat < times; beat++)
@@ -155,6 +190,7 @@ public sealed class When_a_lease_is_extended
             Generation = 1,
             IsQuorate = true,
             ExtensionPermitsStart = _permitsStart,
+            IsRoutine = _isRoutine && verdict == HeartbeatVerdict.Extended,
             FailsafeReplica = id == "old" ? null : id,
             StoredFailsafeReplicas = _lease.Failsafe.Promise?.Current.Ids,
         };

@@ -62,7 +62,7 @@ public sealed record FailsafeReplicas
     /// <summary>A heartbeat is about to be sent.</summary>
     public FailsafeReplicas WithSent(long sequence) => NamedFrom is null ? this with { NamedFrom = sequence } : this;
 
-    /// <summary>Takes a response other than an extension.</summary>
+    /// <summary>Takes a response of a replica whose database works.</summary>
     public FailsafeReplicas WithAnswer(HeartbeatAnswer answer, bool overBus)
     {
         // The bus delivers each heartbeat to one replica, so only replicas that are reached over HTTP can form a majority.

@@ -61,7 +61,7 @@ public sealed record LeaseState
     /// <summary>The newest sequence that was granted; 0 before the first.</summary>
     public long NewestGrant { get; private init; }
 
-    /// <summary>The newest sequence that was granted over HTTP; 0 before the first.</summary>
+    /// <summary>The newest sequence that was granted over HTTP, or renewed from memory; 0 before the first.</summary>
     public long NewestHttpGrant { get; private init; }
 
     /// <summary>The highest membership generation named by a grant; 0 before the first.</summary>
@@ -91,7 +91,12 @@ public sealed record LeaseState
     /// <summary>Null until a replica has ordered a lease time.</summary>
     internal WantedTtl? Wanted { get; private init; }
 
+    internal Routine Routine { get; init; } = Routine.None;
+
     private bool ExtensionPermitsStart { get; init; }
+
+    /// <summary>The deadline by renewals from memory alone; 0 before the first.</summary>
+    private long RoutineUntil { get; init; }
 
     /// <summary>The deadline by grants alone; 0 before the first.</summary>
     private long GrantedUntil { get; init; }
@@ -117,10 +122,10 @@ public sealed record LeaseState
     /// <summary>True while services may run.</summary>
     public bool IsValidAt(long now) => !HasEnded && DeadlineMilliseconds > now;
 
-    /// <summary>True while only extensions keep the lease valid (rule S15).</summary>
-    public bool IsInFailsafeAt(long now) => IsValidAt(now) && GrantedUntil <= now;
+    /// <summary>True while only extensions for want of a commit keep the lease valid (rule S15).</summary>
+    public bool IsInFailsafeAt(long now) => IsValidAt(now) && Math.Max(GrantedUntil, RoutineUntil) <= now;
 
-    internal bool PermitsStartAt(long now) => IsValidAt(now) && (StartsOnExtension || !IsInFailsafeAt(now));
+    internal bool PermitsStartAt(long now) => IsValidAt(now) && (StartsOnExtension || GrantedUntil > now);
 
     /// <summary>
     /// True when this incarnation's queue brings nothing although the broker is there: heartbeats are answered over HTTP, and none has been over the bus
@@ -136,7 +141,7 @@ public sealed record LeaseState
     public LeaseState WithSent(long sequence, long at)
     {
         ImmutableSortedDictionary<long, long> sent = Sent.Add(sequence, at);
-        LeaseState state = this with { Sent = sent, Failsafe = Failsafe.WithSent(sequence) };
+        LeaseState state = this with { Sent = sent, Failsafe = Failsafe.WithSent(sequence), Routine = Routine.WithSent(sequence, this) };
         long oldest = sent.Keys.First();
         return sent.Count > SentMax ? state with { Sent = sent.Remove(oldest), Extensions = Extensions.Remove(oldest) } : state;
     }
@@ -168,6 +173,16 @@ public sealed record LeaseState
         }
 
         answer = answer with { TtlMilliseconds = Math.Min(answer.TtlMilliseconds, Wanted?.MaxFor(answer.Sequence) ?? long.MaxValue) };
+        state = state with { Routine = state.Routine.WithAnswer(answer, overBus) };
+        if (answer.Verdict != HeartbeatVerdict.Extended || answer.IsRoutine)
+        {
+            state = state with
+            {
+                Failsafe = state.Failsafe.WithAnswer(answer, overBus),
+                NewestBusAnswer = overBus ? Math.Max(state.NewestBusAnswer, answer.Sequence) : state.NewestBusAnswer,
+            };
+        }
+
         if (answer.Verdict == HeartbeatVerdict.Extended)
         {
             return state.WithExtension(answer, sentAt, now);
@@ -175,7 +190,6 @@ public sealed record LeaseState
 
         state = state with
         {
-            Failsafe = state.Failsafe.WithAnswer(answer, overBus),
             NewestDenial = answer.Verdict == HeartbeatVerdict.Granted ? state.NewestDenial : Math.Max(state.NewestDenial, answer.Sequence),
 
             // A node that waits for quorum is lost like any other when it beats too slowly for its ttl.
@@ -185,7 +199,6 @@ public sealed record LeaseState
             NewestAnswer = Math.Max(state.NewestAnswer, answer.Sequence),
             WasCounted = state.WasCounted || answer.Verdict != HeartbeatVerdict.Refused || answer.IsIncarnationOver,
             RefusedSince = answer is { Verdict: HeartbeatVerdict.Refused, Blocking: null } ? state.RefusedSince ?? now : null,
-            NewestBusAnswer = overBus ? Math.Max(state.NewestBusAnswer, answer.Sequence) : state.NewestBusAnswer,
         };
 
         // A grant that is over when it comes permits nothing and ends nothing: nothing ran under it, and the guard never heard of it.
@@ -252,7 +265,10 @@ public sealed record LeaseState
             DeadlineMilliseconds = Math.Max(DeadlineMilliseconds ?? long.MinValue, deadline),
             NewestRenewal = Math.Max(NewestRenewal, answer.Sequence),
             NewestMajorityRenewal = Math.Max(NewestMajorityRenewal, isMajority ? answer.Sequence : 0),
-            NewestInFailsafe = GrantedUntil <= now ? Math.Max(NewestInFailsafe, answer.Sequence) : NewestInFailsafe,
+            NewestInFailsafe = !answer.IsRoutine && Math.Max(GrantedUntil, RoutineUntil) <= now
+                ? Math.Max(NewestInFailsafe, answer.Sequence) : NewestInFailsafe,
+            RoutineUntil = answer.IsRoutine ? Math.Max(RoutineUntil, deadline) : RoutineUntil,
+            NewestHttpGrant = answer.IsRoutine ? Math.Max(NewestHttpGrant, answer.Sequence) : NewestHttpGrant,
 
             // An executor that restarted during the outage has no grant to learn these from.
             Ttl = TimeSpan.FromMilliseconds(answer.TtlMilliseconds),

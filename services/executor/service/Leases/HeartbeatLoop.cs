@@ -238,6 +238,7 @@ internal sealed class HeartbeatLoop(
         CanSearch = true,
         StartsOnExtension = state.StartsOnExtension && state.IsValidAt(parts.Clock.Now),
         IsUrgent = IsUrgent,
+        IsRoutine = state.Routine.IsRoutine && !IsUrgent,
         Boot = parts.Boot,
         IsAdopting = parts.Adoption.IsOpen,
     };

@@ -148,6 +148,15 @@ internal sealed class LeaseKeeper(
         }
     }
 
+    /// <summary>Has the next heartbeat stored, so that the database position advances after the decision (rule S21).</summary>
+    public void NoteOrder()
+    {
+        lock (_gate)
+        {
+            _state = _state with { Routine = _state.Routine.WithNews() };
+        }
+    }
+
     /// <summary>Takes the news that quorum was lost.</summary>
     public void Take(QuorumDissolved dissolved)
     {

@@ -47,15 +47,18 @@ internal sealed class WitnessVotes
             bool needsVote = false;
             lock (votes._gate)
             {
-                if (answer.Verdict == HeartbeatVerdict.Extended && _extension is null)
+                // Two servers are a majority without the witness.
+                bool mayNeedVote = !answer.IsRoutine || heartbeat.FailsafeReplicas is not { Count: > 2 };
+                if (answer.Verdict == HeartbeatVerdict.Extended && mayNeedVote && _extension is null)
                 {
                     _extension = answer;
                     copy = Extension();
                     needsVote = copy is null && !heartbeat.IsUrgent;
                 }
-                else if (answer.Verdict is HeartbeatVerdict.Granted or HeartbeatVerdict.Present && _stored is null)
+                else if ((answer.Verdict is HeartbeatVerdict.Granted or HeartbeatVerdict.Present || answer.IsRoutine) && _stored is null)
                 {
-                    _stored = answer;
+                    // The copy of a renewal from memory must not count as a vote.
+                    _stored = answer.IsRoutine ? answer with { TtlMilliseconds = 0 } : answer;
                     copy = Presence();
                     votes._grantsWithoutId += answer.Verdict == HeartbeatVerdict.Granted && _id is null ? 1 : 0;
                 }

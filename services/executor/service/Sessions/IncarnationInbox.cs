@@ -20,7 +20,13 @@ internal sealed class IncarnationInbox(
 
     public void Take(object message)
     {
-        switch (Carriers.Unwrap(message).Single())
+        message = Carriers.Unwrap(message).Single();
+        if (message is OperateService or StopCopies or FreezesChanged or PrepareStarts or WithdrawStarts or RunRollCommand or RebootMachine)
+        {
+            lease.NoteOrder();
+        }
+
+        switch (message)
         {
             case OperateService order:
                 reporter.Attributes?.ForgetSilence();

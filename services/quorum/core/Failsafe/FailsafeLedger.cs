@@ -25,6 +25,9 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
     /// <summary>When this process last extended the lease of each node.</summary>
     public ImmutableDictionary<NodeName, TimeSpan> ExtendedAt { get; init; } = ImmutableDictionary<NodeName, TimeSpan>.Empty;
 
+    /// <summary>The same, without the renewals from memory (rule S21).</summary>
+    internal ImmutableDictionary<NodeName, TimeSpan> BridgedAt { get; private init; } = ImmutableDictionary<NodeName, TimeSpan>.Empty;
+
     /// <summary>When the extensions of each node permit nothing any more. The lease time may have become shorter since.</summary>
     private ImmutableDictionary<NodeName, TimeSpan> ExtensionsEndAt { get; init; } =
         Leases.GroupBy(lease => lease.Node).ToImmutableDictionary(same => same.Key, same => same.Max(lease => lease.Wait));
@@ -45,9 +48,9 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
         !lease.IsOpen && lease.Node == heartbeat.Node && Admission.FindFault(heartbeat) is null
         && heartbeat.ProvenEnded.Contains(lease.Incarnation)));
 
-    /// <summary>True while an extension by this replica is in effect.</summary>
+    /// <summary>True while an extension by this replica stands in for a commit.</summary>
     public bool IsExtendingAt(TimeSpan now) => Leases.Any(lease =>
-        lease is { IsOpen: true, Replicas.IsEmpty: false } && ExtendedAt.TryGetValue(lease.Node, out TimeSpan at) && now - at < lease.Ttl);
+        lease is { IsOpen: true, Replicas.IsEmpty: false } && BridgedAt.TryGetValue(lease.Node, out TimeSpan at) && now - at < lease.Ttl);
 
     /// <summary>The lease that this heartbeat could extend; null when there is none, or the executor does not use failsafe.</summary>
     public KnownLease? FindOpen(NodeHeartbeat heartbeat) =>
@@ -56,9 +59,9 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
                 && heartbeat.Promise.StopDeadlineMilliseconds + heartbeat.Promise.WatchdogMilliseconds <= lease.StopTime.TotalMilliseconds)
             : null;
 
-    /// <summary>Responds to a heartbeat that could not be committed; the answer is null when the lease must not be extended.</summary>
-    public (FailsafeLedger Next, HeartbeatAnswer? Answer) Extend(NodeHeartbeat heartbeat, TimeSpan now) => FindOpen(heartbeat) is { } lease
-        ? (WithExtension(lease, now), new HeartbeatAnswer
+    /// <summary>Responds to a heartbeat that is not committed; the answer is null when the lease must not be extended.</summary>
+    public (FailsafeLedger Next, HeartbeatAnswer? Answer) Extend(NodeHeartbeat heartbeat, TimeSpan now, bool isRoutine = false) =>
+        FindOpen(heartbeat) is { } lease ? (WithExtension(lease, now, isRoutine), new HeartbeatAnswer
         {
             Node = lease.Node,
             Incarnation = lease.Incarnation,
@@ -67,7 +70,8 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
             TtlMilliseconds = (long)lease.Ttl.TotalMilliseconds,
             Generation = lease.GrantedIn,
             IsQuorate = true,
-            Reason = "the database is unavailable",
+            Reason = isRoutine ? "" : "the database is unavailable",
+            IsRoutine = isRoutine,
             FailsafeReplica = Replica,
         })
         : (this, null);
@@ -89,10 +93,12 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
             : Leases.Concat(KnownLease.In(reading)).All(HasExpired) ? [FailsafeReport.SubjectOf(era)] : [];
         return [.. subjects.Select(subject => new FailsafeReport(subject, Replica)).Except(stored)];
 
-        // Without an entry the wait counts from this replica's start: its previous process may have extended the lease until then.
-        bool HasExpired(KnownLease lease) => reading.EndedAt - ExtendedAt.GetValueOrDefault(lease.Node) >= lease.Wait
-            && reading.EndedAt >= ExtensionsEndAt.GetValueOrDefault(lease.Node);
+        bool HasExpired(KnownLease lease) => reading.EndedAt >= ExpiryOf(lease);
     }
+
+    /// <summary>When the report of a closed lease next becomes due; null if none does after <paramref name="now"/>.</summary>
+    internal TimeSpan? NextReportAt(TimeSpan now) =>
+        Leases.Where(lease => !lease.IsOpen).Select(lease => (TimeSpan?)ExpiryOf(lease)).Where(due => due > now).Min();
 
     /// <summary>Adds to a reading what this replica extended, and which leases a majority may still extend.</summary>
     /// <param name="reading">The one last given to <see cref="WithReading"/>.</param>
@@ -114,8 +120,13 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
         return reading with { ExtendedAt = ExtendedAt, MissingReports = missing, Unrenewable = [.. closed.Select(row => row.Incarnation)] };
     }
 
-    private FailsafeLedger WithExtension(KnownLease lease, TimeSpan now) => this with
+    // Without an entry the wait counts from this replica's start: its previous process may have extended the lease until then.
+    private TimeSpan ExpiryOf(KnownLease lease) =>
+        new[] { ExtendedAt.GetValueOrDefault(lease.Node) + lease.Wait, ExtensionsEndAt.GetValueOrDefault(lease.Node) }.Max();
+
+    private FailsafeLedger WithExtension(KnownLease lease, TimeSpan now, bool isRoutine) => this with
     {
+        BridgedAt = isRoutine ? BridgedAt : BridgedAt.SetItem(lease.Node, now),
         ExtendedAt = ExtendedAt.SetItem(lease.Node, now),
         ExtensionsEndAt = now + lease.Wait > ExtensionsEndAt.GetValueOrDefault(lease.Node)
             ? ExtensionsEndAt.SetItem(lease.Node, now + lease.Wait) : ExtensionsEndAt,

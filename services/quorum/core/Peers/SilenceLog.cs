@@ -96,7 +96,7 @@ internal sealed record SilenceLog(QuorumTiming Timing)
     /// <summary>The incarnations that have missed a heartbeat, in a stable order. While there are any, the peers must be asked.</summary>
     public ImmutableArray<NodeSilence> FindSilent(TimeSpan now) =>
     [
-        .. Lives.Where(pair => now - pair.Value.At > Timing.HeartbeatInterval + Timing.TickInterval && !IsForgotten(pair.Value, now))
+        .. Lives.Where(pair => IsOverdue(pair.Value, now) && !IsForgotten(pair.Value, now))
             .Select(pair => new NodeSilence(pair.Key.Node, pair.Key.Incarnation, (long)(now - pair.Value.At).TotalMilliseconds))
             .OrderBy(silence => silence.Node).ThenBy(silence => silence.Incarnation.Value, StringComparer.Ordinal),
     ];
@@ -125,8 +125,12 @@ internal sealed record SilenceLog(QuorumTiming Timing)
             }
         }
 
-        return reading with { WitnessedSince = witnessed, IsolatedUntil = IsolatedUntil, Peers = Peers.Count };
+        bool missesNode = reading.Rows.Any(row => row.State == LeaseState.Live && !row.MayBeSilent(reading.Arbiter)
+            && (!Lives.TryGetValue((row.Node, row.Incarnation), out Heard last) || IsOverdue(last, reading.EndedAt)));
+        return reading with { WitnessedSince = witnessed, IsolatedUntil = IsolatedUntil, Peers = Peers.Count, MissesNode = missesNode };
     }
+
+    private bool IsOverdue(Heard heard, TimeSpan now) => now - heard.At > Timing.HeartbeatInterval + Timing.TickInterval;
 
     private bool IsForgotten(Heard heard, TimeSpan now) => now - heard.At > Timing.Ttl * HorizonTtls;
 

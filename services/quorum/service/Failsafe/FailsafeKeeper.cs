@@ -48,11 +48,11 @@ internal sealed class FailsafeKeeper : BackgroundService, IDegradation
     public IReadOnlyList<string> Degradations => _failure is { } failure ? [$"failsafe cannot use the state directory: {failure}"] : [];
 
     /// <summary>Extends a lease if it is open. The check and the timestamp are atomic with respect to closing.</summary>
-    public HeartbeatAnswer? Extend(NodeHeartbeat heartbeat)
+    public HeartbeatAnswer? Extend(NodeHeartbeat heartbeat, bool isRoutine = false)
     {
         lock (_gate)
         {
-            (FailsafeLedger next, HeartbeatAnswer? answer) = _ledger.Extend(heartbeat, _time.GetElapsedTime(Begun));
+            (FailsafeLedger next, HeartbeatAnswer? answer) = _ledger.Extend(heartbeat, _time.GetElapsedTime(Begun), isRoutine);
             _ledger = next;
             return answer;
         }

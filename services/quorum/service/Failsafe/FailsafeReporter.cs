@@ -31,6 +31,9 @@ internal sealed class FailsafeReporter(FailsafeKeeper keeper, WitnessLink witnes
     public IReadOnlyList<string> Degradations =>
         [.. _overdue.Select(pair => $"the takeover from node {pair.Key} waits for failsafe reports from quorum replicas {pair.Value}")];
 
+    /// <inheritdoc cref="FailsafeLedger.NextReportAt"/>
+    public TimeSpan? NextReportAt(TimeSpan now) => keeper.Ledger.NextReportAt(now);
+
     /// <summary>Closes leases, stores the reports that are due, and returns the reading with the failsafe facts added.</summary>
     public async Task<Reading> ObserveAsync(Reading reading, int era, ClusterConfiguration configuration, IQuorumConnection connection)
     {
@@ -40,11 +43,14 @@ internal sealed class FailsafeReporter(FailsafeKeeper keeper, WitnessLink witnes
         if (FailsafeLedger.NeedsReports(reading))
         {
             reports.AddRange(await connection.ReadReportsAsync());
-            foreach (FailsafeReport report in ledger.FindDueReports(reading, reports, era).AddRange(standing.FindReports(reports)))
+            ImmutableArray<FailsafeReport> due = ledger.FindDueReports(reading, reports, era).AddRange(standing.FindReports(reports));
+            foreach (FailsafeReport report in due)
             {
                 await connection.AddReportAsync(report);
-                reports.Add(report);
             }
+
+            // The reports of all replicas are due together, and the last one to store its report must see the others.
+            reports = due.IsEmpty ? reports : [.. await connection.ReadReportsAsync()];
         }
 
         Reading annotated = ledger.Annotate(reading, reports, era);

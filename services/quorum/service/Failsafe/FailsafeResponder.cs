@@ -9,10 +9,10 @@ using Quorate.Quorum.Service.Takeovers;
 
 namespace Quorate.Quorum.Service.Failsafe;
 
-/// <summary>Responds to heartbeats over HTTP: from the database, or with an extension when that fails or is late (rule S15).</summary>
+/// <summary>Responds to heartbeats over HTTP: from memory, from the database, or with an extension if that is late (S15, S21).</summary>
 internal sealed class FailsafeResponder(
     HeartbeatIntake intake, FailsafeKeeper keeper, ReplicaView view, ActiveConfiguration configuration, QuorateOptions options,
-    EndedIncarnations ends, TimeProvider time, ILogger<FailsafeResponder> logger) : IGaugeSource
+    EndedIncarnations ends, RoutineRenewals routine, TimeProvider time, ILogger<FailsafeResponder> logger) : IGaugeSource
 {
     private static readonly TimeSpan RestartedExecutorWaitMax = TimeSpan.FromSeconds(2);
 
@@ -59,6 +59,11 @@ internal sealed class FailsafeResponder(
             return Extend(heartbeat, "this replica has not reached the database since its start");
         }
 
+        if (!Volatile.Read(ref _isActive) && routine.Renew(heartbeat) is { } renewal)
+        {
+            return renewal;
+        }
+
         // The renewal outlives the request, within the intake's own timeout: a slow commit still shows the others that the node is alive.
         Task<HeartbeatAnswer?> storing = StoreAsync(heartbeat, CancellationToken.None);
         if (heartbeat.IsUrgent && Extend(heartbeat, reason: null) is { } extension)
@@ -94,7 +99,9 @@ internal sealed class FailsafeResponder(
     {
         try
         {
-            if (await intake.AskAsync(heartbeat, cancellationToken) is not { } answer)
+            HeartbeatAnswer? answer = await intake.AskAsync(heartbeat, cancellationToken);
+            routine.Note(heartbeat.Node, answer);
+            if (answer is null)
             {
                 return null;
             }

@@ -23,6 +23,7 @@ import layout_changes
 import migration
 import package_story
 import process_faults
+import repository_story
 import roll_stories
 import server_stories
 import setup_stories
@@ -64,6 +65,7 @@ GUESTS = Needs("guests", HOSTED, Cluster.install, lambda options: images.guest_i
 GUEST_PAIR = replace(GUESTS, name="guest-pair", layout=PAIR, install=Pair.install)
 GROWING = Needs("layouts", ONE_SERVER, installation.install, spares=NAMES[2:])
 BLANK = Needs("setup", THREE, None, has_workload=False)
+REPOSITORIES = Needs("repositories", ONE_SERVER, None, lambda _: images.daemon_image("dnf", ("dnf",), ()), has_workload=False)
 WITH_DATABASES = replace(BLANK, layout=PAIR, image=CLONES.image)
 
 NEED_BROKER_CLUSTER = ("broker-loss", "tool-without-broker", "emptied-settings", "separate-brokers")
@@ -223,6 +225,7 @@ CATALOGUE: list[Story | Suite] = [
     *_suites(),
     *_incidents(),
     *_group(BLANK, setup_stories.STORIES, setup_stories.play, SETUP, 400),
+    _story(REPOSITORIES, "apt-and-dnf", repository_story.play, ("deploy/package", "scripts"), 150, destroys=True),
     Story(GROWING, "plain-node", lambda stage: identities.plain_node(stage.judge), sources_of(identities.plain_node), SETUP, 90),
     Story(GROWING, "changes", lambda stage: layout_changes.change_layouts(stage.judge, stage.options.step),
           sources_of(layout_changes.change_layouts), SETUP, 900, destroys=True),

@@ -1,4 +1,5 @@
 using System.Net;
+using Quorate.Hosting.Access;
 
 namespace Quorate.Hosting.Timing;
 
@@ -15,11 +16,9 @@ internal static class AlarmFollower
     /// <summary>Runs until cancelled. A replica that does not respond, or lacks the route, counts as an alarm.</summary>
     public static async Task RunAsync(Alarm alarm, Uri replica, CancellationToken stop)
     {
-        using HttpClient client = new(
-            new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, ConnectTimeout = ResponseTimeMax })
-        {
-            Timeout = PollTime + ResponseTimeMax,
-        };
+        SocketsHttpHandler handler = Outbound.CreateHandler();
+        handler.ConnectTimeout = ResponseTimeMax;
+        using HttpClient client = new(handler) { Timeout = PollTime + ResponseTimeMax };
         Uri url = new(replica.AbsoluteUri.TrimEnd('/') + Route);
         alarm.Arm();
         while (!stop.IsCancellationRequested)

@@ -14,6 +14,7 @@ internal static class Program
         string? scenario = null;
         ulong? from = null;
         int seeds = SeedsDefault;
+        int variant = 0;
         bool isTold = false;
         bool isMutated = false;
         bool isSlow = false;
@@ -28,21 +29,23 @@ internal static class Program
                 case "--from" when ulong.TryParse(value, CultureInfo.InvariantCulture, out ulong first): from = first; index++; break;
                 case "--mutation" when Enum.TryParse(value, out mutation): index++; break;
                 case "--scenario" when Scenario.Names.Contains(value): scenario = value; index++; break;
+                case "--variant" when int.TryParse(value, CultureInfo.InvariantCulture, out variant): index++; break;
                 case "--transcript": isTold = true; break;
                 case "--summary": isSummary = true; break;
                 case "--slow-evaluators": isSlow = true; break;
                 case "--mutations": isMutated = true; break;
                 default:
                     Console.Error.WriteLine($"simulation: cannot use {arguments[index]} {value}; known are --seeds N --from SEED "
-                        + "--transcript --summary --mutations --mutation NAME --scenario NAME --slow-evaluators");
+                        + "--transcript --summary --mutations --mutation NAME --scenario NAME --variant N --slow-evaluators");
                     return 2;
             }
         }
 
-        if (scenario is not null)
+        if (scenario is not null || variant > 0)
         {
             List<string> log = [];
-            int violations = Scenario.Play(scenario, mutation, log).Violations.Count;
+            int violations = scenario is null ? Schedule.Play(from ?? 1, mutation, isSlow, log, variant).Violations.Count
+                : Scenario.Play(scenario, mutation, log).Violations.Count;
             log.ForEach(Console.WriteLine);
             return Math.Sign(violations);
         }

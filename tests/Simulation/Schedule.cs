@@ -93,7 +93,7 @@ internal static class Schedule
     /// <param name="mutation">The rule to break.</param>
     /// <param name="hasSlowEvaluators">True where evaluators take their time between planning and applying.</param>
     /// <param name="transcript">Takes the transcript; null where nobody reads it.</param>
-    public static Outcome Play(ulong seed, Mutation mutation, bool hasSlowEvaluators, List<string>? transcript)
+    public static Outcome Play(ulong seed, Mutation mutation, bool hasSlowEvaluators, List<string>? transcript, int variant = 0)
     {
         World world = new(seed, mutation, hasSlowEvaluators, transcript);
         if (seed is (>= FirstFailoverSeed and < FirstEditSeed) or >= FirstSuccessorSiteSeed)
@@ -111,16 +111,18 @@ internal static class Schedule
                 : seed is >= FirstPartialSeed and < FirstWitnessSeed ? new PartialSchedule(world).Play
                 : seed is >= FirstRepairSeed and < FirstPartialSeed ? new RepairSchedule(world).Play
                 : new FailoverSchedule(world, seed >= FirstWitnessSeed).Play;
+            world.Chance.Skip(variant);
             play();
             return new Outcome(seed, world.Events, world.Now, world.Violations);
         }
 
-        return Play(seed, world);
+        return Play(seed, world, variant);
     }
 
-    private static Outcome Play(ulong seed, World world)
+    private static Outcome Play(ulong seed, World world, int variant)
     {
         SimulatedCluster cluster = new(world);
+        world.Chance.Skip(variant);
         Operator @operator = new(cluster);
         Faults faults = new(cluster, @operator);
         world.Tell($"seed {seed}: {cluster.Configuration.Services.Length} services, {(cluster.IsSelfFencing ? "self-fencing nodes" : "fence devices alone")}");

@@ -1,38 +1,35 @@
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Nodes;
 using Quorate.Tests.Simulation.Sites;
+using Xunit.Abstractions;
 
 namespace Quorate.Tests.Simulation;
 
 /// <summary>
 /// Situations that once violated a rule. A change of the product can give a seed another course, so each test also requires the lines of
-/// the transcript that show its situation, in their order. If one is missing, find another seed or script the situation.
+/// the transcript that show its situation, in their order. If one is missing, variants of the seed are played until one has them all. The
+/// output names that variant, which spares the search next time.
 /// </summary>
 [Trait("Rule", "S6")]
 [Trait("Rule", "S17")]
-public sealed class When_a_rare_situation_recurs
+public sealed class When_a_rare_situation_recurs(ITestOutputHelper output)
 {
+    private const int VariantsMax = 1_500;
     private const int SettledAt = 10_000;
     private const int FirstCheckWithin = 70_000;
 
     [Fact]
     [Trait("Rule", "S11")]
     public void A_scheduler_that_has_not_loaded_a_rename_recovers_the_old_name() => Play(
-        11_001_465, "service:s1 is renamed to service:s2", "service:s1 Started -> Recoverable", "service:s1 Recoverable -> Recovering");
-
-    [Fact]
-    [Trait("Rule", "S4")]
-    public void A_replica_with_a_shorter_lease_time_admits_a_node_whose_lease_was_forgotten() => Play(
-        2_594, "admitted as incarnation n3-3 to the quorum formed in generation 14, lease of 2000 ms",
-        "incarnation n3-3, joined. the database lost committed data", "n3-3 becomes Fenced");
+        11_001_465, 552, "service:s1 is renamed to service:s2", "service:s1 Started -> Recoverable", "service:s1 Recoverable -> Recovering");
 
     [Fact]
     public void An_operator_restarts_a_service_that_keeps_crashing() => Play(
-        10_000_116, "accepts restart clone:proxy@n2", "clone:proxy@n2 crashed", "alert: clone:proxy@n2");
+        10_000_116, 0, "accepts restart clone:proxy@n2", "clone:proxy@n2 crashed", "alert: clone:proxy@n2");
 
     [Fact]
     public void A_fence_by_vote_is_acknowledged_after_its_replica_has_restarted() => Play(
-        13_000_674, "sends Off to the device of n1", "is gone, I looked", "sends On to the device of n1");
+        13_000_674, 0, "sends Off to the device of n1", "is gone, I looked", "sends On to the device of n1");
 
     [Fact]
     public void The_server_that_is_fencing_is_fenced_by_force() => PlayAroundPowerOff(
@@ -47,32 +44,33 @@ public sealed class When_a_rare_situation_recurs
     /// <summary>The replica starts again when the data is gone.</summary>
     [Fact]
     public void The_node_of_an_outdated_server_gets_services_while_its_data_is_discarded() => Play(
-        5_001_051, "pair n1: setting the database aside", "n1-4 becomes Live", "executor of n1: Start of service", "quorum 1: starts",
+        5_001_051, 0, "pair n1: setting the database aside", "n1-4 becomes Live", "executor of n1: Start of service", "quorum 1: starts",
         "pair n1: joining etcd");
 
     [Fact]
     public void A_forced_survivor_boots_while_its_outdated_peer_runs() => Play(
-        5_005_587, "operator: confirms StartAlone on n1", "n1 is off: Failed", "n2 is promoted", "n1 boots",
+        5_005_587, 0, "operator: confirms StartAlone on n1", "n1 is off: Failed", "n2 is promoted", "n1 boots",
         "pair n2: stopping all services and setting the database aside");
 
     [Fact]
     public void The_fencing_server_shuts_down_with_both_others_off() => Play(
-        5_007_948, "n1 is off: Fenced", "quorum 2: sends Off to the device of n3", "n3 is off: Fenced", "n2 is off: ShutDown",
+        5_007_948, 0, "n1 is off: Fenced", "quorum 2: sends Off to the device of n3", "n3 is off: Fenced", "n2 is off: ShutDown",
         "quorum 2: Switching node n3 on: this replica restarted while fencing it");
 
     [Fact]
     public void The_database_forgets_the_maintenance_that_a_node_still_observes() => Play(
-        7_000_314, "operator: maintenance is on", "the database goes back to the copy of n2", "#1130: ", "operator: maintenance is off");
+        7_000_314, 3, "operator: maintenance is on", "the database goes back to the copy of n2", "#1130: ", "operator: maintenance is off");
 
     [Fact]
     public void A_counter_fence_loses_commits_of_the_server_that_fenced_first() => Play(
-        8_000_010, "the device of n2 switches a spare outlet", "pair n1: continuing alone", "n1 is off: Fenced",
+        8_000_010, 1, "the device of n2 switches a spare outlet", "pair n1: continuing alone", "n1 is off: Fenced",
         "pair n2: continuing alone", "the database goes back to the copy of n2", "#1124: Node n2");
 
     [Fact]
     public void The_fence_of_a_replica_waits_for_the_database_while_the_peer_begins_its_own() => Play(
-        9_000_689, "quorum 2: Fencing of node n1, incarnation n1-1, begins (claim 1)", "quorum 2: A database statement for fencing failed",
-        "pair n1: sends Off to the device of n2", "n2 is off: Fenced", "begins (claim 2)");
+        9_000_689, 5, "quorum 2: Fencing of node n1, incarnation n1-1, begins (claim 1)",
+        "quorum 2: A database statement for fencing failed", "pair n1: sends Off to the device of n2", "n2 is off: Fenced",
+        "begins (claim 2)");
 
     /// <summary>The plan of this seed has a witness.</summary>
     [Fact]
@@ -98,15 +96,16 @@ public sealed class When_a_rare_situation_recurs
     [Fact]
     public void A_replica_is_asked_to_fence_the_peer_whose_cancelled_command_is_under_way()
     {
-        int[] cuts = [3_400, 3_500, 3_600, 3_700, 3_800, 3_900];
         string[] situation =
             ["pair n1: sends Off to the device of n2", "CableCut of n2 ends", "Fencing of node n1 requested (fence", "n2 is off: Fenced"];
 
-        List<string>[] runs = [.. cuts.Select(cut => Script(5_001_140, world => new SiteSchedule(world, PlanOf(world, cut)).Play()))];
+        IEnumerable<List<string>> runs =
+            from variant in Enumerable.Range(0, 300)
+            select Script(5_001_140 + (ulong)variant, world => new SiteSchedule(world, PlanOf(3_400 + (variant % 6 * 100))).Play());
 
-        Assert.Contains(runs, transcript => FirstMissing(transcript, situation) is null);
+        Assert.NotNull(runs.FirstOrDefault(transcript => FirstMissing(transcript, situation) is null));
 
-        static SitePlan PlanOf(World world, int cut) => SitePlan.Draw(world.Chance) with
+        static SitePlan PlanOf(int cut) => SitePlan.Draw(new Chance(5_001_140)) with
         {
             Steps =
             [
@@ -153,14 +152,20 @@ public sealed class When_a_rare_situation_recurs
         return cluster.Machines[0];
     }
 
-    private static void Play(ulong seed, params string[] situation)
+    private void Play(ulong seed, int firstVariant, params string[] situation)
     {
-        List<string> transcript = [];
+        int found = Enumerable.Range(firstVariant, VariantsMax).FirstOrDefault(Shows, -1);
 
-        Outcome outcome = OnOwnThread(() => Schedule.Play(seed, Mutation.None, hasSlowEvaluators: false, transcript));
+        output.WriteLine($"seed {seed}, variant {found}");
+        Assert.True(found >= 0, "no variant shows the situation");
 
-        Assert.Empty(outcome.Violations);
-        Assert.Null(FirstMissing(transcript, situation));
+        bool Shows(int variant)
+        {
+            List<string> transcript = [];
+            Outcome outcome = OnOwnThread(() => Schedule.Play(seed, Mutation.None, hasSlowEvaluators: false, transcript, variant));
+            Assert.True(outcome.Violations.Count == 0, $"variant {variant}: {string.Join("; ", outcome.Violations)}");
+            return FirstMissing(transcript, situation) is null;
+        }
     }
 
     /// <summary>Varies a plan that cuts n2 off, then fences n1 and ends the cut, until that happens just after the power-off.</summary>

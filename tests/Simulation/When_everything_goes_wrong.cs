@@ -1,4 +1,5 @@
 using System.Globalization;
+using Xunit.Abstractions;
 
 namespace Quorate.Tests.Simulation;
 
@@ -15,11 +16,14 @@ namespace Quorate.Tests.Simulation;
 [Trait("Rule", "S17")]
 [Trait("Rule", "S18")]
 [Trait("Rule", "S19")]
-public sealed class When_everything_goes_wrong
+public sealed class When_everything_goes_wrong(ITestOutputHelper output)
 {
     private const int FirstLevelSchedules = 20;
     private const int CommonSchedules = 80;
     private const int EventsLeast = 500;
+
+    /// <summary>A change of the product gives seeds another course, so the search for a phrase continues with the next seeds.</summary>
+    private const int FurtherSchedulesMax = 1_000;
 
     public static TheoryData<ulong> Families =>
     [
@@ -125,12 +129,17 @@ public sealed class When_everything_goes_wrong
         Assert.Equal(first.ToString(), second.ToString());
     }
 
-    private static void Play(ulong firstSeed, int schedules, params string[] happenings)
+    private void Play(ulong firstSeed, int schedules, params string[] happenings)
     {
         Campaign campaign = new(Mutation.None, hasSlowEvaluators: false, happenings);
 
         campaign.Run(firstSeed, schedules, stopsAtFirst: false);
+        while (campaign is { Missing.Count: > 0, Failed.Count: 0 } && campaign.Played < schedules + FurtherSchedulesMax)
+        {
+            campaign.Run(firstSeed + (ulong)campaign.Played, Environment.ProcessorCount, stopsAtFirst: false);
+        }
 
+        output.WriteLine($"{campaign.Played} schedules from {firstSeed}, of which {schedules} were planned");
         using StringWriter transcripts = new(CultureInfo.InvariantCulture);
         foreach (Outcome failed in campaign.Failed)
         {
@@ -138,7 +147,7 @@ public sealed class When_everything_goes_wrong
         }
 
         Assert.True(campaign.Failed.Count == 0, transcripts.ToString());
-        Assert.Equal(schedules, campaign.Played);
+        Assert.True(campaign.Played >= schedules);
         Assert.True(campaign.EventsLeast >= EventsLeast);
         Assert.Empty(campaign.Missing);
     }

@@ -194,8 +194,11 @@ internal sealed class HeartbeatIntake : BackgroundService
     {
         ILookup<(NodeName, Incarnation), PendingHeartbeat> lives =
             usual.ToLookup(pending => (pending.Heartbeat.Node, pending.Heartbeat.Incarnation));
+        // A node that was cut off cannot tell that the database has lost commits, but this replica can (rule S14).
+        ArbiterPoint highest = _view.Highest.ToPoint();
         // Of one life the newest counts.
-        List<NodeHeartbeat> newest = [.. lives.Select(life => life.MaxBy(pending => pending.Heartbeat.Sequence)!.Heartbeat)];
+        List<NodeHeartbeat> newest =
+            [.. lives.Select(life => life.MaxBy(pending => pending.Heartbeat.Sequence)!.Heartbeat with { HighestArbiter = highest })];
         await using IQuorumConnection connection = await _store.Current.OpenAsync(cancellationToken);
         Renewals renewals = await connection.Leases.RenewAsync(newest);
         foreach (LeaseRow row in renewals.Renewed)
@@ -214,18 +217,19 @@ internal sealed class HeartbeatIntake : BackgroundService
             }
         }
 
-        Repeat(renewals, [.. usual.Where(open.Contains)], open);
+        Repeat(renewals, [.. usual.Where(open.Contains)], open, highest);
     }
 
     /// <summary>Responds to the copies of heartbeats that were stored before, usually by another replica.</summary>
-    private void Repeat(Renewals renewals, List<PendingHeartbeat> copies, HashSet<PendingHeartbeat> open)
+    private void Repeat(Renewals renewals, List<PendingHeartbeat> copies, HashSet<PendingHeartbeat> open, ArbiterPoint highest)
     {
         ArbiterState arbiter = renewals.Arbiter;
         Dictionary<NodeName, LeaseRow> rows = renewals.Current.ToDictionary(row => row.Node);
         foreach (PendingHeartbeat copy in copies)
         {
             if (rows.GetValueOrDefault(copy.Heartbeat.Node) is { } row && row.Incarnation == copy.Heartbeat.Incarnation
-                && Admission.Decide(SituationOf(copy.Heartbeat, row, row, arbiter, null)) is AdmissionDecision.Repeat repeat)
+                && Admission.Decide(SituationOf(copy.Heartbeat with { HighestArbiter = highest }, row, row, arbiter, null))
+                    is AdmissionDecision.Repeat repeat)
             {
                 _view.Renewals[row.Node] = (Fact.Silent(row), _time.GetTimestamp());
                 open.Remove(copy);
@@ -247,7 +251,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         {
             try
             {
-                return await DecideOnceAsync(heartbeat, deafness, cancellationToken);
+                return await DecideOnceAsync(heartbeat with { HighestArbiter = _view.Highest.ToPoint() }, deafness, cancellationToken);
             }
             catch (DbException conflict) when (attempt < AttemptsMax)
             {

@@ -146,6 +146,19 @@ public sealed class When_the_database_is_restored(RealEngines engines) : IAsyncL
         Assert.False(replica.HasHeard<MessageRaised>());
     }
 
+    [Fact]
+    public async Task A_node_that_knows_no_later_position_gets_no_lease_before_the_next_tick_either()
+    {
+        await using QuorumReplica replica = await QuorumReplica.StartAsync();
+        await replica.FormAsync();
+        await replica.PassAsync(400, ("n1", "a"), ("n2", "b"), ("n3", "c"));
+        await replica.ExecuteAsync("UPDATE quorum_state SET sequence = 1");
+
+        HeartbeatAnswer answer = await replica.BeatAsync("n1", "a", beat => beat with { Sequence = beat.Sequence + 1 });
+
+        Assert.NotEqual(HeartbeatVerdict.Granted, answer.Verdict);
+    }
+
     private static Func<NodeHeartbeat, NodeHeartbeat> Anew(string ended) => beat => beat with { ProvenEnded = [new Incarnation(ended)] };
 
     private async Task<QuorumReplica> StartAsync()

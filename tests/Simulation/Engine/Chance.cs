@@ -24,4 +24,13 @@ internal sealed class Chance(ulong? seed)
     public bool PerThousand(int chance) => seed is not null && Below(PerMille) < chance;
 
     public T OneOf<T>(IReadOnlyList<T> choices) => choices[Below(choices.Count)];
+
+    /// <summary>Discards so many draws. What was drawn before stays, such as a plan, and the rest takes another course.</summary>
+    public void Skip(int draws)
+    {
+        for (int draw = 0; draw < draws; draw++)
+        {
+            _ = Below(2);
+        }
+    }
 }

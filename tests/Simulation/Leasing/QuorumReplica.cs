@@ -56,6 +56,7 @@ internal sealed class QuorumReplica : IBusSender
             PowerFencing = new(cluster.Configuration.Digest, cluster.Configuration.Nodes.ToImmutableDictionary(
                 node => node.Name, node => (bool?)(node.HasFenceDevice && (!_world.HasFabric || _world.Breaks(Mutation.StartInFailsafe))))),
         };
+        Tick = view.Kick;
         view.Note(cluster.SavedPositions.GetValueOrDefault(host));
         _store = new QuorumStore(cluster, Life, view, _isOldVersion) { Mutations = new(cluster, installation.Id, first, view) };
 
@@ -140,6 +141,9 @@ internal sealed class QuorumReplica : IBusSender
     public Life Life { get; }
 
     public QuorumTiming Timing { get; }
+
+    /// <summary>Makes the replica beat now.</summary>
+    public Action Tick { get; }
 
     /// <summary>All that runs on a witness; null on a server.</summary>
     public WitnessVoter? Voter { get; }

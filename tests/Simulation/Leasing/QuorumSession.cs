@@ -34,6 +34,7 @@ internal sealed class QuorumSession(
     public async Task CommitSharedAsync(CancellationToken cancellationToken)
     {
         session.Transaction.IsShared = true;
+        session.Transaction.Wait = session.Store.DoomedPrefix == LeaseTable.StateKey ? CommitWait.AfterRelease : session.Transaction.Wait;
         await session.CommitAsync();
         await session.Store.FlushAsync(session.Life);
     }

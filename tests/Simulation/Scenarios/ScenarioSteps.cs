@@ -41,6 +41,9 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["pause", var host]: _world.Pause(LifeOf(host)); break;
             case ["resume", var host]: _world.Resume(LifeOf(host)); break;
             case ["kill", .. var hosts]: Array.ForEach(hosts, host => _world.Kill(LifeOf(host))); break;
+            case ["beat", var host]:
+                _world.After(0, LifeOf(host), cluster.QuorumReplicas.Single(replica => replica.Life == LifeOf(host)).Tick);
+                break;
             case ["start-replicas"]: cluster.StartReplicas(); break;
             case ["start-replicas", var ttl]: cluster.StartReplicas(NumberOf(ttl)); break;
             case ["apply", "ttl", var ttl, "ride-through", var time]: new TermChanges(cluster).Apply(NumberOf(ttl), NumberOf(time)); break;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -62,7 +61,6 @@ public static class BusServices
     /// <param name="services">The container.</param>
     /// <param name="queue">Name without prefix, with version: <c>scheduler.v1</c>.</param>
     /// <param name="configure">What it consumes.</param>
-    [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = NativeProgram.KeepsOurAssemblies)]
     public static IServiceCollection AddQuorateEndpoint(this IServiceCollection services, string queue, Action<EndpointBuilder> configure)
     {
         EndpointBuilder builder = new(queue);

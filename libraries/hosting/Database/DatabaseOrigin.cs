@@ -1,6 +1,6 @@
+using Dapper;
 using Microsoft.Extensions.Logging;
 using Quorate.Hosting.Outbox;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Database;
 

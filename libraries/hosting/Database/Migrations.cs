@@ -1,4 +1,4 @@
-using Quorate.Hosting.Sql;
+using Dapper;
 
 namespace Quorate.Hosting.Database;
 

@@ -1,9 +1,9 @@
 using System.Data;
 using System.Data.Common;
+using Dapper;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 using Quorate.Hosting.Locks;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Database;
 
@@ -29,6 +29,7 @@ public sealed class PostgresDatabase : IDatabase
 
     private PostgresDatabase(PrimaryLocator primary, PostgresLimits limits, TimeProvider time, bool isReserved)
     {
+        DapperConventions.Apply();
         (_primary, _time, _isReserved) = (primary, time, isReserved);
         _pool = new PostgresPool(primary, limits, time);
         _unpooled = new PostgresPool(primary, limits with { ConnectionsMax = 0 }, time);

@@ -1,5 +1,5 @@
+using Dapper;
 using Npgsql;
-using Quorate.Hosting.Sql;
 using Quorate.Hosting.Timing;
 
 namespace Quorate.Hosting.Database;

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Dapper;
 using Npgsql;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Database;
 

@@ -14,9 +14,7 @@ internal sealed class SessionSockets
     private const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;
 
     private static readonly PropertyInfo? Connector = typeof(NpgsqlConnection).GetProperty("Connector", Hidden);
-#pragma warning disable NPG9001 // NativeAOT keeps the field only if its type is named.
-    private static readonly FieldInfo? ConnectorSocket = typeof(Npgsql.Internal.NpgsqlConnector).GetField("_socket", Hidden);
-#pragma warning restore NPG9001
+    private static readonly FieldInfo? ConnectorSocket = Connector?.PropertyType.GetField("_socket", Hidden);
 
     private readonly Lock _lock = new();
     private readonly List<Socket> _sockets = [];

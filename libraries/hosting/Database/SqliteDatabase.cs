@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
+using Dapper;
 using Microsoft.Data.Sqlite;
 using Quorate.Hosting.Locks;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Database;
 
@@ -24,6 +24,7 @@ public sealed class SqliteDatabase : IDatabase
 
     internal SqliteDatabase(string path, TimeProvider time)
     {
+        DapperConventions.Apply();
         _time = time;
         _connectionString = new SqliteConnectionStringBuilder { DataSource = path, DefaultTimeout = 10, Pooling = true }.ConnectionString;
         _lockFile = Exclude(path);

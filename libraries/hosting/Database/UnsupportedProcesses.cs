@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Quorate.Hosting.Sql;
+using Dapper;
 
 namespace Quorate.Hosting.Database;
 

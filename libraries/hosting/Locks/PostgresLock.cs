@@ -1,5 +1,5 @@
+using Dapper;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Locks;
 

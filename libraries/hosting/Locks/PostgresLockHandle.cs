@@ -1,6 +1,6 @@
+using Dapper;
 using Npgsql;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Locks;
 

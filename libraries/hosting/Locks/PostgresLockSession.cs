@@ -1,9 +1,9 @@
 using System.Data;
 using System.Data.Common;
+using Dapper;
 using Medallion.Threading.Postgres;
 using Npgsql;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Locks;
 

@@ -1,6 +1,6 @@
 using System.Data.Common;
+using Dapper;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Locks;
 

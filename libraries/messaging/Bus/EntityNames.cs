@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using MassTransit;
 using MassTransit.RabbitMqTransport;
 using Quorate.Contracts.V1;
@@ -39,7 +38,6 @@ internal sealed class EntityNames(IEntityNameFormatter names, string prefix) : I
     }
 
     /// <summary>The type of ours whose exchange has this name, without prefix; null for any other exchange.</summary>
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NativeProgram.KeepsOurAssemblies)]
     public static Type? ContractOf(string exchange) => typeof(EnableService).Assembly.GetType($"{Namespace}.{exchange}");
 
     private static bool IsOurs(Type type) => type is { Namespace: Namespace, IsNested: false, IsGenericType: false };

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json;
 using MassTransit;
@@ -19,7 +18,6 @@ internal sealed record UnknownFields(string[]? Ignored, bool AskForDryRun)
 
     public static UnknownFields None { get; } = new(null, AskForDryRun: false);
 
-    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = NativeProgram.KeepsOurAssemblies)]
     public static UnknownFields Of(ConsumeContext context, Type contract)
     {
         JsonElement body = BodyCheck.Parse(context.ReceiveContext.Body.GetBytes());

@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace Quorate.Hosting.Database;
 
 /// <summary>
-/// Enumerations as TEXT, spelled as in JSON (camel case: <c>started</c>). An enumeration would be written as its number,
-/// so a statement's parameter says <c>State = state.ToText()</c>; reading a TEXT column into an enumeration works by itself.
+/// Enumerations as TEXT, spelled as in JSON (camel case: <c>started</c>). Dapper writes an enumeration as its number and ignores
+/// handlers, so a statement's parameter says <c>State = state.ToText()</c>; reading a TEXT column into an enumeration works by itself.
 /// </summary>
 public static class EnumText
 {

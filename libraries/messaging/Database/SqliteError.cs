@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Diagnostics.CodeAnalysis;
 
 namespace Quorate.Hosting.Database;
 
@@ -7,6 +6,5 @@ namespace Quorate.Hosting.Database;
 internal static class SqliteError
 {
     /// <summary>The primary result code; null for an error of another database.</summary>
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = NativeProgram.KeepsOurAssemblies)]
     public static int? CodeOf(DbException failure) => failure.GetType().GetProperty("SqliteErrorCode")?.GetValue(failure) as int?;
 }

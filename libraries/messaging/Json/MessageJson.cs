@@ -4,7 +4,7 @@ using MassTransit.Serialization;
 
 namespace Quorate.Hosting.Json;
 
-/// <summary>The forms in which messages are written. Only a program that allows reflection in JSON can also use other types.</summary>
+/// <summary>The forms in which messages are written. Types outside the contracts use reflection.</summary>
 internal static class MessageJson
 {
     /// <summary>MassTransit's options, with our types.</summary>

@@ -1,6 +1,6 @@
+using Dapper;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Parked;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Outbox;
 

@@ -1,7 +1,7 @@
 using System.Data.Common;
+using Dapper;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Outbox;
 

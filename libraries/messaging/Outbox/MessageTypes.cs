@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Quorate.Hosting.Outbox;
 
 /// <summary>The names under which message types are stored: full name and assembly, without versions.</summary>
@@ -8,7 +6,6 @@ internal static class MessageTypes
     public static string NameOf(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";
 
     /// <exception cref="InvalidOperationException">The type is gone: a row of another version of this program.</exception>
-    [UnconditionalSuppressMessage("Trimming", "IL2057", Justification = NativeProgram.KeepsOurAssemblies)]
     public static Type Find(string name) =>
         Type.GetType(name) ?? throw new InvalidOperationException($"no message type '{name}' in this program");
 

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Text.Json;
+using Dapper;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Catalogue;
@@ -10,7 +11,6 @@ using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Json;
 using Quorate.Hosting.Logging;
-using Quorate.Hosting.Sql;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Hosting.Timing;
@@ -166,7 +166,7 @@ internal sealed class OutboxDispatcher(
             await work.Connection.ExecuteAsync(
                 database.Dialect.IsPostgreSql
                     ? $"SET LOCAL synchronous_commit = off; DELETE FROM {tables.Outbox} WHERE id = ANY(@sent)"
-                    : $"DELETE FROM {tables.Outbox} WHERE id IN ({string.Join(", ", sent)})",
+                    : $"DELETE FROM {tables.Outbox} WHERE id IN @sent",
                 new { sent },
                 work.Transaction);
         }

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using Dapper;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Sql;
 using Quorate.Hosting.Telemetry.Metrics;
 
 namespace Quorate.Hosting.Outbox;

@@ -1,11 +1,11 @@
 using System.Data.Common;
+using Dapper;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
 using Quorate.Hosting.Replies;
 using Quorate.Hosting.Sagas;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Outbox;
 

@@ -1,8 +1,8 @@
 using System.Data.Common;
+using Dapper;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Parked;
 

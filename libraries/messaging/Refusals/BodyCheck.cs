@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
-using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -19,8 +18,6 @@ namespace Quorate.Hosting.Refusals;
 /// that does not exist, or fields that are missing or wrong (#39). Unknown fields are tolerated.
 /// </summary>
 /// <remarks>Source: rgmanager's #37 to #39, which its daemons said when a request came incomplete or with a foreign magic number.</remarks>
-[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NativeProgram.KeepsOurAssemblies)]
-[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = NativeProgram.KeepsOurAssemblies)]
 internal static partial class BodyCheck
 {
     /// <summary>The version of the contracts: the number in their namespace, and of the field <c>contractVersion</c>, which may be left out.</summary>

@@ -1,8 +1,8 @@
 using System.Text.Json;
+using Dapper;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Json;
 using Quorate.Hosting.Outbox;
-using Quorate.Hosting.Sql;
 using Quorate.Hosting.Telemetry.Tracing;
 
 namespace Quorate.Hosting.Replies;

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Text.Json;
+using Dapper;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Catalogue;
@@ -9,7 +10,6 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Json;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
-using Quorate.Hosting.Sql;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Hosting.Timing;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Configuration;
 using Quorate.Contracts;
 using Quorate.Hosting.Crashing;
@@ -17,8 +16,6 @@ public static class QuorateSettings
     /// <param name="configuration">The host's configuration.</param>
     /// <param name="required">Names of properties that this service cannot do without, e.g. <c>nameof(QuorateOptions.Database)</c>.</param>
     /// <exception cref="SettingsException">Something is wrong; the message lists everything that is.</exception>
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = NativeProgram.KeepsOurAssemblies)]
-    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = NativeProgram.KeepsOurAssemblies)]
     public static QuorateOptions Read(IConfiguration configuration, params IReadOnlyList<string> required)
     {
         QuorateOptions options = new();

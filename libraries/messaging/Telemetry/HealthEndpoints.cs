@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Dapper;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -6,7 +7,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Json;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Hosting.Telemetry;
 

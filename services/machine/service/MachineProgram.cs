@@ -14,7 +14,7 @@ internal static class MachineProgram
 {
     private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(40);
 
-    public static async Task<int> Main(string[] args)
+    private static async Task<int> Main(string[] args)
     {
         using CancellationTokenSource stop = new();
         using PosixSignalRegistration termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>

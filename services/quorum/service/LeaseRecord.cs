@@ -7,7 +7,7 @@ using Quorate.Quorum.Core;
 
 namespace Quorate.Quorum.Service;
 
-/// <summary>A row of <c>quorum_lease</c>.</summary>
+/// <summary>A row of <c>quorum_lease</c> as Dapper reads it.</summary>
 internal sealed class LeaseRecord
 {
     public const string Columns =

@@ -2,11 +2,11 @@ using System.Data.Common;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Dapper;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Json;
-using Quorate.Hosting.Sql;
 using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service.Store;
@@ -84,7 +84,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
 
         const string IsPermitted = "q.is_quorate = 1 AND q.is_trusted = 1 AND (beat.arbiter_era, beat.arbiter_sequence) <= (q.era, q.sequence) "
             + "AND ((quorum_lease.granted_in = 0 AND beat.has_held = 0) OR quorum_lease.granted_in = q.formed_at)";
-        ResultSets results = await connection.QueryMultipleAsync(
+        SqlMapper.GridReader results = await connection.QueryMultipleAsync(
             $"""
             WITH beat (node, incarnation, sequence, failsafe,
                 stop_deadline, watchdog, self_fencing, on_lease_loss, ttl, lease_left, ride_through, is_applied, arbiter_era, arbiter_sequence,
@@ -283,9 +283,9 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
         """,
         new { at, what, stored.Era, stored.Sequence, HighestEra = highest.Era, HighestSequence = highest.Sequence, reason }, transaction);
 
-    private static async Task<Renewals> ReadRenewalsAsync(ResultSets reader)
+    private static async Task<Renewals> ReadRenewalsAsync(SqlMapper.GridReader reader)
     {
-        await using ResultSets results = reader;
+        await using SqlMapper.GridReader results = reader;
         Renewals renewals = new(
             Rows(await results.ReadAsync<LeaseRecord>()), (await results.ReadSingleAsync<StateRecord>()).ToState(),
             Rows(await results.ReadAsync<LeaseRecord>()));

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using Dapper;
 using Quorate.Contracts;
-using Quorate.Hosting.Sql;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 
@@ -45,7 +45,7 @@ internal sealed class TickRows
 
     public static async Task<TickRows> ReadAsync(DbConnection connection)
     {
-        await using ResultSets results = await connection.QueryMultipleAsync(Query);
+        await using SqlMapper.GridReader results = await connection.QueryMultipleAsync(Query);
         ArbiterState state = (await results.ReadSingleAsync<StateRecord>()).ToState();
         IEnumerable<LeaseRecord> leases = await results.ReadAsync<LeaseRecord>();
         TickRows rows = await results.ReadSingleAsync<TickRows>();

@@ -17,7 +17,7 @@ public sealed class When_projects_reference_each_other
     private static readonly string[] EnginePackages =
     [
         "MassTransit", "MassTransit.Abstractions", "MassTransit.RabbitMQ", "RabbitMQ.Client", "Npgsql", "Microsoft.Data.Sqlite",
-        "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core", "OpenTelemetry", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
+        "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core", "Dapper", "OpenTelemetry", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
         "Microsoft.Extensions.Diagnostics.HealthChecks", "Microsoft.AspNetCore.OpenApi", "Microsoft.OpenApi",
         "DistributedLock.Postgres", "OpenTelemetry.Exporter.Prometheus.AspNetCore",
     ];
@@ -115,7 +115,7 @@ public sealed class When_projects_reference_each_other
         "Quorate.Quorum.Service" => ([.. PureProjects, "Quorate.Quorum.Core", FencingDrivers, "Quorate.Hosting"], []),
         "Quorate.Scheduler.Dashboard" => (PureProjects, ["DiffPlex"]),
         "Quorate.Scheduler.Service" =>
-            ([.. PureProjects, "Quorate.Scheduler.Core", "Quorate.Scheduler.Dashboard", "Quorate.Hosting"], ["Dapper", "MailKit"]),
+            ([.. PureProjects, "Quorate.Scheduler.Core", "Quorate.Scheduler.Dashboard", "Quorate.Hosting"], ["MailKit"]),
         _ when name.EndsWith(".Core", StringComparison.Ordinal) => (PureProjects, []),
         _ when name.EndsWith(".Service", StringComparison.Ordinal) && ServiceOf(name) is { } service =>
             ([.. PureProjects, $"Quorate.{service}.Core",

@@ -6,7 +6,7 @@ using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Quorum.Service.Fencing;
 
-/// <summary>A row of <c>quorum_fence</c>.</summary>
+/// <summary>A row of <c>quorum_fence</c> as Dapper reads it.</summary>
 internal sealed class FenceRecord
 {
     public const string Columns =

@@ -1,8 +1,8 @@
 using System.Data.Common;
+using Dapper;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Sql;
 using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Quorum.Service.Fencing;
@@ -189,13 +189,13 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
 
     /// <summary>What the same device answered last when it was told the same for the same incarnation; null when it was not.</summary>
     public async Task<(FenceOutcome Outcome, string Detail)?> FindLastAsync(FenceAttempted attempt, int position) =>
-        await connection.QueryFirstOrDefaultAsync<(string? Outcome, string Detail)>(
+        await connection.QueryFirstOrDefaultAsync<(string Outcome, string Detail)?>(
             """
             SELECT outcome, detail FROM quorum_fence_attempt WHERE node = @Node AND incarnation = @Incarnation AND method = @Method
                 AND device = @Device AND position = @position AND action = @Action ORDER BY at DESC LIMIT 1
             """,
             new { Node = attempt.Node.Value, Incarnation = attempt.Incarnation.Value, attempt.Method, attempt.Device, position, attempt.Action },
-            transaction) is { Outcome: not null } last
+            transaction) is { } last
             ? (Enum.Parse<FenceOutcome>(last.Outcome, ignoreCase: true), last.Detail)
             : null;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Text.Json;
+using Dapper;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Json;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Quorum.Service.Fencing;
 

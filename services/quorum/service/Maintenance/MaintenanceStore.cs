@@ -1,10 +1,10 @@
 using System.Data.Common;
 using System.Text.Json;
+using Dapper;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Json;
-using Quorate.Hosting.Sql;
 using Quorate.Quorum.Core.Maintenance;
 
 namespace Quorate.Quorum.Service.Maintenance;

@@ -1,7 +1,7 @@
 using System.Data.Common;
+using Dapper;
 using Npgsql;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Sql;
 
 namespace Quorate.Quorum.Service.Store;
 

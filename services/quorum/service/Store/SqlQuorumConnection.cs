@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using Dapper;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Sql;
 using Quorate.Quorum.Core.Failsafe;
 using Quorate.Quorum.Core.Maintenance;
 using Quorate.Quorum.Service.Configuration;

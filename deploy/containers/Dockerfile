@@ -26,6 +26,7 @@ COPY services/machine/core/*.csproj services/machine/core/
 COPY services/machine/service/*.csproj services/machine/service/
 COPY services/quorum/core/*.csproj services/quorum/core/
 COPY services/quorum/service/*.csproj services/quorum/service/
+COPY services/quorum/witness/*.csproj services/quorum/witness/
 COPY services/scheduler/core/*.csproj services/scheduler/core/
 COPY services/scheduler/dashboard/*.csproj services/scheduler/dashboard/
 COPY services/scheduler/service/*.csproj services/scheduler/service/

@@ -17,6 +17,12 @@ internal static class BuslessServices
             services.Remove(dispatcher);
         }
 
+        AddWithoutOutbox(services, component);
+    }
+
+    /// <summary>For a replica that has no database either. It names no type that would bring the bus into a native program.</summary>
+    public static void AddWithoutOutbox(IServiceCollection services, string component)
+    {
         BusServices.AddTelemetry(services, component);
         services.AddSingleton<IBusSender, NoSender>();
     }

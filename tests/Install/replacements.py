@@ -31,7 +31,7 @@ def expect_refusal(machine: Machine, command: str, reason: str) -> None:
 def expect_exclusion(scene: Scene, machine: Machine, reason: str) -> None:
     scene.judge.expect_text(machine, "quorate status", f"{STAYS_OUT}, because {reason}", must_fail=True)
     expect_refusal(machine, "quorate backup /root/backup", STAYS_OUT)
-    programs = "pgrep --list-name '^(etcd|postgres|beam.smp|quorate-(quorum|schedul|guard))$'"
+    programs = "pgrep --list-name '^(etcd|postgres|beam.smp|quorate-(quorum|witness|schedul|guard))$'"
     scene.judge.expect("its programs end", lambda: machine.attempt(programs).stdout or None, scene.judge.bounds.takeover_seconds)
 
 

@@ -18,7 +18,7 @@ OFF_SECONDS = 3  # until the records of a machine's services are too old to coun
 UNFENCED_SECONDS = 20  # longer than a takeover with a fence delay
 STALE_SECONDS = 25
 WITNESS_ABSENCE_SECONDS = 25  # Patroni's ttl and a loop
-WITNESS_MB_MAX = 120
+WITNESS_MB_MAX = 80
 SLOW_STOP = Path("/run/systemd/system/quorate-postgresql.service.d/slow-stop.conf")
 NOT_ON_A_WITNESS = "quorate-{node,scheduler,rmtab,postgresql,rabbitmq,repair,pair}.service"
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Configuration;
 using Quorate.Contracts;
 using Quorate.Hosting.Crashing;
@@ -16,6 +17,9 @@ public static class QuorateSettings
     /// <param name="configuration">The host's configuration.</param>
     /// <param name="required">Names of properties that this service cannot do without, e.g. <c>nameof(QuorateOptions.Database)</c>.</param>
     /// <exception cref="SettingsException">Something is wrong; the message lists everything that is.</exception>
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicProperties, typeof(QuorateOptions))]
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The dependency keeps the properties.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "No setting is a collection.")]
     public static QuorateOptions Read(IConfiguration configuration, params IReadOnlyList<string> required)
     {
         QuorateOptions options = new();

@@ -21,18 +21,25 @@ public static class HealthEndpoints
     /// </summary>
     /// <param name="routes">The web application.</param>
     /// <param name="alsoReady">A further condition of the service: null when ready, otherwise why not.</param>
-    public static void MapQuorateHealth(this IEndpointRouteBuilder routes, Func<IServiceProvider, string?>? alsoReady = null)
+    public static void MapQuorateHealth(this IEndpointRouteBuilder routes, Func<IServiceProvider, string?>? alsoReady = null) =>
+        Map(routes, async (services, cancellationToken) =>
+        {
+            List<string> reasons = await ReasonsAsync(services, cancellationToken);
+            return alsoReady?.Invoke(services) is { } reason ? [.. reasons, reason] : reasons;
+        });
+
+    /// <summary>For a program without bus and database. Their checks would bring both libraries into a native program.</summary>
+    internal static void MapHealthWithoutEngines(this IEndpointRouteBuilder routes) =>
+        Map(routes, static (_, _) => Task.FromResult<List<string>>([]));
+
+    private static void Map(IEndpointRouteBuilder routes, Func<IServiceProvider, CancellationToken, Task<List<string>>> findReasons)
     {
         // Open: an orchestrator and a balancer ask without a token, and the answer tells nothing that helps an intruder.
         routes.MapGet("/health/live", static () => Results.Ok(new HealthResponse("live"))).AllowAnonymous();
         // The route generator cannot infer a return type from generated JSON, and would discard the result.
         routes.MapGet("/health/ready", async Task<IResult> (HttpContext context) =>
         {
-            List<string> reasons = await ReasonsAsync(context.RequestServices, context.RequestAborted);
-            if (alsoReady?.Invoke(context.RequestServices) is { } reason)
-            {
-                reasons.Add(reason);
-            }
+            List<string> reasons = await findReasons(context.RequestServices, context.RequestAborted);
             string[] degradations = [.. context.RequestServices.GetServices<IDegradation>().SelectMany(static part => part.Degradations)];
             return reasons.Count == 0 && degradations.Length == 0 ? Results.Ok(new HealthResponse("ready"))
                 : reasons.Count == 0 ? Results.Ok(new HealthResponse("degraded", degradations))
@@ -65,7 +72,7 @@ public static class HealthEndpoints
         try
         {
             await using DbConnection connection = await database.OpenAsync(limit.Token);
-            await connection.ExecuteAsync(new CommandDefinition("SELECT 1", cancellationToken: limit.Token));
+            await connection.ExecuteScalarAsync(new CommandDefinition("SELECT 1", cancellationToken: limit.Token));
             return null;
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or OperationCanceledException or DatabaseForgetsException)

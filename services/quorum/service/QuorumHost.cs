@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization.Metadata;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting;
@@ -45,8 +44,6 @@ public static class QuorumHost
     /// <exception cref="SettingsException">A setting or the configuration cannot be used; the message says every reason.</exception>
     public static void Configure(WebApplicationBuilder builder, IDatabase? database = null, BusConnection? bus = null)
     {
-        builder.Services.ConfigureHttpJsonOptions(static json => json.SerializerOptions.TypeInfoResolver =
-            JsonTypeInfoResolver.Combine(ContractJson.Default, PeerJson.Default, HostingJson.Default));
         if (WitnessHost.TryConfigure(builder))
         {
             return;
@@ -72,7 +69,7 @@ public static class QuorumHost
         }
 
         IServiceCollection services = builder.Services;
-        ApiAccess.Add(services, options);
+        ReplicaHttp.Add(services, options, ContractJson.Default);
 
         // Before the services that wait for the database.
         services.AddHostedService(provider => provider.GetRequiredService<PowerDebts>());
@@ -174,16 +171,13 @@ public static class QuorumHost
     /// <summary>Maps <c>POST /heartbeats</c>, <c>/silence</c>, <c>/ended</c>, <c>/connections</c>, health checks and metrics.</summary>
     public static void Map(WebApplication app)
     {
-        ApiAccess.Use(app);
-        app.MapQuorateMetrics().RequireAuthorization(ApiRole.Metrics);
-        app.MapGet(ConnectionCheck.Route, static async (QuorateOptions options, CancellationToken cancellation) =>
-            Results.Ok(options.IsWitness ? await ConnectionCheck.RunAsync(ConnectionCheck.ListFile, cancellation) : []))
-            .RequireAuthorization(ApiRole.Node);
-        if (WitnessHost.TryMap(app))
+        if (app.Services.GetService<WitnessVoter>() is not null)
         {
+            WitnessHost.Map(app);
             return;
         }
 
+        ReplicaHttp.Map(app);
         app.MapQuorateHealth(static services =>
             services.GetRequiredService<ReplicaView>().Membership is null ? "the membership was not read yet" : null);
         app.MapPost("/heartbeats", static async (NodeHeartbeat heartbeat, FailsafeResponder responder, CancellationToken cancellation) =>

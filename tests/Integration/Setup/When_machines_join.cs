@@ -72,6 +72,7 @@ public sealed class When_machines_join
             [DatabaseAccess.Password(cluster, DatabaseAccess.Writer), "quorum-token"],
             text => Assert.Equal(!isUpgraded, files.Any(file => file.Text.Contains(text, StringComparison.Ordinal))));
         Assert.Equal(isUpgraded, settings.Contains("Quorate__DatabaseFile=\n", StringComparison.Ordinal));
+        Assert.Equal(isUpgraded, settings.EndsWith("\nExecStart=\nExecStart=/opt/quorate/quorate-witness\n", StringComparison.Ordinal));
         Assert.DoesNotContain("Quorate__EtcdUrls", settings, StringComparison.Ordinal);
     }
 

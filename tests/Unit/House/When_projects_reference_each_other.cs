@@ -113,6 +113,7 @@ public sealed class When_projects_reference_each_other
         "Quorate.Machine.Service" => (["Quorate.Machine.Core", FencingDrivers, "Quorate.Client"], ["Npgsql", "RabbitMQ.Client"]),
         "Quorate.Quorum.Core" => ([.. PureProjects, FencingCore], []),
         "Quorate.Quorum.Service" => ([.. PureProjects, "Quorate.Quorum.Core", FencingDrivers, "Quorate.Hosting"], []),
+        "Quorate.Quorum.Witness" => (["Quorate.Quorum.Service"], []),
         "Quorate.Scheduler.Dashboard" => (PureProjects, ["DiffPlex"]),
         "Quorate.Scheduler.Service" =>
             ([.. PureProjects, "Quorate.Scheduler.Core", "Quorate.Scheduler.Dashboard", "Quorate.Hosting"], ["MailKit"]),

@@ -176,7 +176,8 @@ internal static class MachineFiles
             .. MachineLayout.When(cluster.Members.Count <= SmallClusterMembers || cluster.Witness == node, "DOTNET_TC_CallCounting=0"),
             "SSL_CERT_DIR=/etc/quorate/trust:/etc/ssl/certs",
         ];
-        return new(DropInOf(unit), $"{Notice}\n[Service]\n{string.Concat(all.Select(setting => $"Environment={setting}\n"))}");
+        string start = unit == "quorum" && cluster.OnlyVotes(node) ? "ExecStart=\nExecStart=/opt/quorate/quorate-witness\n" : "";
+        return new(DropInOf(unit), $"{Notice}\n[Service]\n{string.Concat(all.Select(setting => $"Environment={setting}\n"))}{start}");
     }
 
     private static GeneratedFile Secret(string name, string text, string owner) => new($"{SecretsDirectory}/{name}", text + "\n", owner);

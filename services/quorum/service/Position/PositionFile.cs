@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Files;
-using Quorate.Hosting.Json;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core;
 
@@ -14,7 +13,7 @@ internal sealed class PositionFile(string directory) : IPositionFile
 {
     private const string Name = "arbiter.json";
 
-    private static readonly JsonTypeInfo<ArbiterPoint> Json = ContractJson.Default.ArbiterPoint;
+    private static readonly JsonTypeInfo<ArbiterPoint> Json = QuorumJson.Default.ArbiterPoint;
 
     /// <summary>True when something is remembered beyond this process.</summary>
     public bool IsKept => directory.Length > 0;

@@ -12,6 +12,7 @@ using Quorate.Quorum.Service.Position;
 namespace Quorate.Quorum.Service.Witnesses;
 
 /// <summary>Builds the replica of a witness, which has no database, no bus and no configuration.</summary>
+/// <remarks>Everything that this class reaches is compiled into quorate-witness.</remarks>
 internal static class WitnessHost
 {
     /// <summary>The position is saved at a fifth of this, which is more often than the servers report it with the default lease.</summary>
@@ -33,9 +34,9 @@ internal static class WitnessHost
         }
 
         IServiceCollection services = builder.Services;
-        ApiAccess.Add(services, options);
+        ReplicaHttp.Add(services, options, WitnessJson.Default);
         BusServices.AddCommon(services, options);
-        BuslessServices.Add(services, QuorumTables.Prefix);
+        BuslessServices.AddWithoutOutbox(services, QuorumTables.Prefix);
         FailsafeFiles.Add(builder, options);
         PositionFile file = new(options.StateDirectory);
         ReplicaView view = new();
@@ -49,16 +50,12 @@ internal static class WitnessHost
         return true;
     }
 
-    /// <returns>False, with nothing mapped, if this is another kind of replica.</returns>
-    public static bool TryMap(WebApplication app)
+    public static void Map(WebApplication app)
     {
-        if (app.Services.GetService<WitnessVoter>() is not { } voter)
-        {
-            return false;
-        }
-
+        WitnessVoter voter = app.Services.GetRequiredService<WitnessVoter>();
         IReadOnlyList<Uri> replicas = app.Services.GetRequiredService<QuorateOptions>().QuorumAddresses();
-        app.MapQuorateHealth();
+        ReplicaHttp.Map(app);
+        app.MapHealthWithoutEngines();
         app.MapPost("/heartbeats", (NodeHeartbeat heartbeat, HttpContext context) =>
             Admission.FindFault(heartbeat) is { } fault ? Results.Problem(fault, statusCode: StatusCodes.Status400BadRequest)
             : !IsFrom(heartbeat.Node.Value, context) ? Forbidden("a node sends only its own heartbeats")
@@ -68,7 +65,6 @@ internal static class WitnessHost
             && replicas.Any(replica => replica.IdnHost.Equals(briefing.Machine, StringComparison.OrdinalIgnoreCase))
                 ? Results.Ok(voter.Respond(briefing))
                 : Forbidden("only a server briefs the witness, and in its own name")).RequireAuthorization(ApiRole.Node);
-        return true;
     }
 
     private static bool IsFrom(string? machine, HttpContext context) => machine is not null && context.User.Identity?.Name == machine;

@@ -1,0 +1,3 @@
+using Quorate.Quorum.Service;
+
+return await QuorumProgram.Main(args);

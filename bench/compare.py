@@ -21,7 +21,6 @@ from harness.workload import CHECK_SECONDS, MOVED, workload
 
 COMMAND_SAMPLES = 7
 SETTLE_SECONDS = 2
-PACEMAKER_WARM_UP_SECONDS = 45
 THREE = INSTALLED_LAYOUTS["installed"]
 # The Pacemaker node that is compared with each of Quorate's.
 PACEMAKER_ROLES = {"primary": "coordinator", "standby": "member", "other": "member", "node": "member"}
@@ -122,7 +121,7 @@ def measure_cluster(name: str, options: argparse.Namespace, runs: int) -> list[F
         cluster = start_cluster(name, stack, options, roles[0])
         placed_at = time.time()
         early = {} if options.skip_commands else {"status just after the start (s)": time_status(cluster)}
-        time.sleep(0 if options.skip_idle else options.warm_up if name == "Quorate" else PACEMAKER_WARM_UP_SECONDS)
+        time.sleep(0 if options.skip_idle else options.warm_up)
         results = [{} if options.skip_idle else measure_idle(name, cluster, options.idle) for _ in range(runs)]
         for figures in [] if options.skip_commands else results:
             commands = early | measure_commands(cluster)
@@ -144,7 +143,7 @@ def main() -> None:
     parser.add_argument("--runs", type=positive, default=3, help="runs; in the lab, each has new clusters")
     parser.add_argument("--lose", nargs="+", choices=THREE.server_roles, help="the machines that a run loses; if not given, each server")
     parser.add_argument("--refresh-every", type=positive, metavar="N", help="restart a server's engines before the losses of each Nth run")
-    parser.add_argument("--warm-up", type=positive, default=240, help="seconds before Quorate's idle measurement")
+    parser.add_argument("--warm-up", type=positive, default=75, help="seconds before the idle measurement")
     parser.add_argument("--idle", type=positive, default=3 * CHECK_SECONDS, help="seconds of each idle measurement")
     parser.add_argument("--skip-idle", action="store_true", help="skip the warm-up and the idle measurement")
     parser.add_argument("--skip-commands", action="store_true", help="skip the measurement of status and relocation")

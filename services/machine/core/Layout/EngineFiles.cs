@@ -117,7 +117,7 @@ internal static class EngineFiles
                 ssl_options.keyfile = {RabbitCertificate}
                 ssl_options.verify = verify_none
                 cluster_partition_handling = pause_minority
-                {settings.BrokerTick}
+                {(cluster.HasIndependentBrokers ? EngineSettings.LoneBrokerTick : settings.BrokerTick)}
                 # A disk alarm would block the publishers on every broker. quorate-repair reports the disk, and stops only this broker.
                 disk_free_limit.absolute = 0
                 max_message_size = 33554432
@@ -205,6 +205,8 @@ internal static class EngineFiles
         ETCD_BACKEND_BATCH_INTERVAL=10s
         # By default, the heap grows to twice what is in use.
         GOGC=25
+        # With more, each heartbeat wakes several threads.
+        GOMAXPROCS=1
         {settings.Etcd}
         # At lower levels, etcd logs every few seconds that a member is down. quorate-repair reports that once.
         ETCD_LOGGER=zap

@@ -27,6 +27,9 @@ internal sealed class EngineSettings(TimeSpan lease, bool awaitsFencing = false)
     /// <summary>For RabbitMQ's tools: a tick every 500 ms and a long timeout suit a broker with any of the tick times below.</summary>
     public const string ToolArguments = "-kernel net_ticktime 20 -kernel net_tickintensity 40";
 
+    /// <summary>That of the tools. With the tick of a cluster, RabbitMQ checks its virtual host 80 times a second.</summary>
+    public const string LoneBrokerTick = "net_ticktime = 20";
+
     private const int LeaseMillisecondsMin = 3000;
     private const int LeaseMillisecondsMax = 15_000;
     private const string TtlVariable = "Quorate__TtlMilliseconds=";

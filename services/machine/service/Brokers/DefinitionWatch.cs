@@ -9,6 +9,10 @@ namespace Quorate.Machine.Service.Brokers;
 /// <summary>Gives an independent broker the users, policies, queues and bindings of the others, through the cluster database.</summary>
 internal sealed class DefinitionWatch(LocalMachine machine)
 {
+    /// <summary>An Erlang expression for a text that changes with the definitions, and with each start of the broker.</summary>
+    public const string Digest =
+        "integer_to_binary(erlang:phash2({os:getpid(), erlang:system_info(creation), rabbit_definitions:all_definitions()}, 1 bsl 32))";
+
     private const int RefusalsTolerated = 2;
 
     /// <summary>An export costs a second of processor time, so it waits until changes pause, or this long.</summary>
@@ -16,6 +20,7 @@ internal sealed class DefinitionWatch(LocalMachine machine)
 
     private readonly RabbitCluster _broker = new(machine);
     private readonly LastComparison _last = new(machine);
+    private readonly BrokerListing _digest = new("definitions", Digest, TimeSpan.FromSeconds(2), machine);
     private IReadOnlyList<string> _servers = machine.Cluster.Servers;
     private Marks? _copied;
     private Marks? _seen;
@@ -32,11 +37,11 @@ internal sealed class DefinitionWatch(LocalMachine machine)
             return;
         }
 
-        // Mnesia logs each lasting change. With another store, the broker is read every minute.
-        string log = $"{EngineUnit.Broker.Directory}/{EngineFiles.BrokerName(machine.Node)}/LATEST.LOG";
+        // An export can see a change that is undone before the next digest, so there is also one in each hour.
+        DateTimeOffset time = machine.Host.Time.GetUtcNow();
         Marks now = new(
             machine.Cluster.Revision, _copied is null ? null : await StoredDefinitions.TryReadVersionAsync(machine) ?? _copied.Stored,
-            machine.Host.Exists(log) ? machine.Host.WrittenAt(log).UtcTicks : machine.Host.Time.GetUtcNow().Minute);
+            await _digest.ReadAsync() is { } digest ? $"{digest} {time.Hour}" : $"{time.Minute}");
         bool isDue = now != _copied && ((now == _seen && !_hasFailed) || _sinceDue.Elapsed > DelayMax);
         (_seen, _sinceDue) = (now, isDue || now == _copied ? machine.Mark() : _sinceDue);
         if (isDue)
@@ -116,5 +121,5 @@ internal sealed class DefinitionWatch(LocalMachine machine)
     }
 
     /// <summary>Values that change with the cluster record, the stored definitions and those of the broker.</summary>
-    private sealed record Marks(long Record, string? Stored, long Own);
+    private sealed record Marks(long Record, string? Stored, string Own);
 }

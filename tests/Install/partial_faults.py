@@ -22,7 +22,7 @@ DATABASE_PORT, QUORUM_PORT, ETCD_PEER_PORT, PAIR_PORT = 5442, 8081, 2390, 8085
 RECOVERY_SECONDS_MAX = 30
 DOCTOR_SECONDS = 10
 FULL_QUEUE = "observer.full"
-EVENTS = ("ServiceTransitioned", "MembershipChanged", "CommandAnswered", "MessageRaised", "OperationEnded", "ArbiterSeen")
+EVENTS = ("ServiceTransitioned", "MembershipChanged", "CommandAnswered", "MessageRaised", "FenceAttempted")
 LARGE_PACKETS = "meta length gt 1000"
 CLOCK_DROP_IN = "/run/systemd/system/quorate-scheduler.service.d/clock.conf"
 

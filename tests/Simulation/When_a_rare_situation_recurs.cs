@@ -67,6 +67,14 @@ public sealed class When_a_rare_situation_recurs(ITestOutputHelper output)
         "pair n2: continuing alone", "the database goes back to the copy of n2", "#1124: Node n2");
 
     [Fact]
+    public void The_former_primary_survives_its_fence_and_fences_in_turn() => Play(
+        8_000_079, 0, "the device of n1 switches a spare outlet", "n2 is promoted", "n2 is off: Fenced", "pair n1: continuing alone");
+
+    [Fact]
+    public void A_slow_device_acts_after_an_operator_has_confirmed_and_restored_the_power() => Play(
+        6_000_341, 0, "operator: confirms PoweredOff on n1", "sends Off to the device of n2", "PowerLoss of n2 ends", "n2 is off: Fenced");
+
+    [Fact]
     public void The_fence_of_a_replica_waits_for_the_database_while_the_peer_begins_its_own() => Play(
         9_000_689, 5, "quorum 2: Fencing of node n1, incarnation n1-1, begins (claim 1)",
         "quorum 2: A database statement for fencing failed", "pair n1: sends Off to the device of n2", "n2 is off: Fenced",

@@ -162,7 +162,7 @@ public sealed class BusProbe : BackgroundService
         if (SinceRoundTrip is { } silence)
         {
             string reason = isSent ? "the test message was not received" : "the broker did not accept the test message";
-            _outage.Failed(reason).NoRoundTrip(silence.TotalSeconds, reason);
+            _outage.Failed(reason).NoRoundTrip(Math.Round((silence - TimeSpan.FromTicks(_restedTicks)).TotalSeconds, 1), reason);
         }
     }
 }

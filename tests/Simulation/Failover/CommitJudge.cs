@@ -22,11 +22,16 @@ internal sealed class CommitJudge(IDatabaseServers cluster)
 
     public void Acknowledge(long[] commits)
     {
+        if (commits.Length > 0 && IsLackedByPrimary(commits))
+        {
+            BeforeCheck?.Invoke();
+        }
+
         _acknowledged.UnionWith(commits);
         LastAcknowledgedAt = commits.Length > 0 ? cluster.World.Now : LastAcknowledgedAt;
-        if (commits.Length > 0 && cluster.Primary?.Log.BinarySearch(commits.Min()) < 0)
+        if (commits.Length > 0 && IsLackedByPrimary(commits))
         {
-            cluster.World.Violate($"a former primary acknowledges commit {commits.Min()}, which {cluster.Primary.Name} lacks");
+            cluster.World.Violate($"a former primary acknowledges commit {commits.Min()}, which {cluster.Primary?.Name} lacks");
         }
     }
 
@@ -40,4 +45,6 @@ internal sealed class CommitJudge(IDatabaseServers cluster)
             cluster.World.Violate($"{server.Name} {occasion} without {lost} acknowledged commits");
         }
     }
+
+    private bool IsLackedByPrimary(long[] commits) => cluster.Primary?.Log.BinarySearch(commits.Min()) < 0;
 }

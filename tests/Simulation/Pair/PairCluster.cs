@@ -57,6 +57,13 @@ internal sealed class PairCluster : IDatabaseServers
         Judge.RequireAllCommits(server, "is promoted");
     }
 
+    /// <summary>Gives up the peer's history. A survivor that was never demoted is the newest primary again.</summary>
+    public void ContinueWith(PostgresServer survivor)
+    {
+        Judge.AcceptLoss(survivor);
+        Primary = survivor.IsPrimary ? survivor : Primary;
+    }
+
     public Task<T> CallEtcdAsync<T>(Life patroni, long timeout, Func<Etcd, T> request)
     {
         PairServer machine = Machines.Single(candidate => candidate.Database.Host == patroni.Host);

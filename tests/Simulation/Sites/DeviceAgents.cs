@@ -15,6 +15,9 @@ internal sealed class DeviceAgents(Site site, SiteMachine own, Life process) : I
     /// <summary>Per thousand failures in which only the response is lost.</summary>
     private const int LostResponses = 250;
 
+    /// <summary>A pair reads an operator's confirmation in its next step.</summary>
+    private const int ConfirmationLagMax = 200;
+
     private readonly World _world = site.World;
 
     public static FenceAgentSettings Settings { get; } = new([], TimeSpan.FromSeconds(4));
@@ -47,10 +50,17 @@ internal sealed class DeviceAgents(Site site, SiteMachine own, Life process) : I
         site.Judge.CheckCommand(own, target, action, acts);
 
         TaskCompletionSource<FenceOutcome> response = new();
+        long sentAt = _world.Now;
         _world.After(effectAt, null, () =>
         {
             FenceOutcome outcome = !acts ? FenceOutcome.Failed
                 : target == site.Wiring.Victim ? site.Wiring.Act(action) : Act(target, action);
+            if (action == FenceAction.Off && sentAt <= target.LeftAt + ConfirmationLagMax)
+            {
+                // The command was under way when the operator took over, so Quorate does not undo it.
+                target.LeaveToOperator();
+            }
+
             _world.After(duration - effectAt, process, () => response.TrySetResult(fails ? FenceOutcome.Failed : outcome));
         });
         using CancellationTokenRegistration kill = cancellation.Register(() => response.TrySetCanceled(cancellation));

@@ -91,7 +91,7 @@ internal sealed class Miswiring(Site site)
         // A server of a pair that has survived may fence in turn, and continue without what its peer has committed since.
         if (victim.Pair is { Loop.Current.State.Takeover: not null } && !IsDistrusted && node.Life == _survivingBoot)
         {
-            site.Pair?.Judge.AcceptLoss(victim.Postgres);
+            site.Pair?.ContinueWith(victim.Postgres);
         }
 
         _apartAt = victim.HasLink && site.Database.Primary is not null ? _apartAt : _world.Now;

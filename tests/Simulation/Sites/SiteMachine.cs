@@ -147,7 +147,10 @@ internal sealed class SiteMachine
     }
 
     /// <summary>Quorate does not switch on a machine that an operator has confirmed to be off.</summary>
-    public void LeaveToOperator() => Power = Power == Power.Fenced ? Power.ShutDown : Power;
+    public void LeaveToOperator() => (Power, LeftAt) = (Power == Power.Fenced ? Power.ShutDown : Power, _site.World.Now);
+
+    /// <summary>When an operator last confirmed that.</summary>
+    public long? LeftAt { get; private set; }
 
     /// <summary>The guard's escalation.</summary>
     public void Reset()

@@ -11,7 +11,6 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
     /// <summary>A broker that has just become active is busy with all clients' handshakes, and may be silent this much longer.</summary>
     private const int SettlingFactor = 3;
 
-
     /// <summary>An alarm follows missed heartbeats, so the first test after it waits only this part of the usual time.</summary>
     private const int HeadStart = 6;
 

@@ -24,6 +24,7 @@ internal sealed class CommitJudge(IDatabaseServers cluster)
     {
         if (commits.Length > 0 && IsLackedByPrimary(commits))
         {
+            // That can name another primary, so the condition is tested again below.
             BeforeCheck?.Invoke();
         }
 

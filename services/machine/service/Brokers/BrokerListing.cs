@@ -49,6 +49,7 @@ internal sealed class BrokerListing(string name, string expression, TimeSpan int
         return _run.Length > 0 && machine.Host.Read(_file) is [_, ..] text ? text : null;
     }
 
+    /// <summary>Starts the process, unless that was done in this run of the broker.</summary>
     private async Task StartAsync()
     {
         string run = await machine.Units.ShowAsync(EngineUnit.Broker.Name, "InvocationID");

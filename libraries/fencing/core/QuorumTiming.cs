@@ -70,7 +70,7 @@ public sealed record QuorumTiming
     /// <summary>How long votes must suffice before quorum forms without all nodes; ttl, at most 3 s.</summary>
     public required TimeSpan FormationSettle { get; init; }
 
-    /// <summary>How long a node may hear nothing over the bus while a replica's bus works (rule S3); 6 ttl, at least 20 s.</summary>
+    /// <summary>How long a node may hear nothing over the bus while a replica's bus works (rule S3); 6 ttl, at least 45 s.</summary>
     public required TimeSpan BusGrace { get; init; }
 
     /// <summary>How often the membership is published unchanged; ttl.</summary>

@@ -10,7 +10,7 @@ namespace Quorate.Machine.Service.Engines.Broker;
 internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
 {
     private static readonly TimeSpan InspectionInterval = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan CalmInspectionInterval = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan IndependentInspectionInterval = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan DoubtInterval = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(2);
 
@@ -149,7 +149,7 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
             || (tests != _inspectedFor && (states[0] == BrokerState.Blocked || _inspection?.Members == 1));
 
         // Only a cluster has queues that an inspection must remove before they expire.
-        TimeSpan usual = IsIndependent && !machine.Alarm.IsRaised ? CalmInspectionInterval : InspectionInterval;
+        TimeSpan usual = IsIndependent ? IndependentInspectionInterval : InspectionInterval;
         if (!isUrgent && _sinceInspection.Elapsed < (isInDoubt || tests != _inspectedFor ? DoubtInterval : usual))
         {
             return;

@@ -35,7 +35,7 @@ internal sealed class ControlPlaneChecks(
 
     /// <summary>Adds the state of the server's quorum replica to its report.</summary>
     public ServerReport? Complete(ServerReport? report) => report is not null && reports.IsComplete && probe.IsAlive
-        ? report with { Problems = [.. report.Problems, .. Observations.OfQuorumReplica(report.Server, reports.Replicas())] }
+        ? report with { Problems = [.. report.Problems, .. Observations.OfQuorumReplica(report.Server, reports.ReplicasAtLastReport())] }
         : report;
 
     /// <summary>Call once per round.</summary>

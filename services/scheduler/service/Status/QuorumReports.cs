@@ -90,8 +90,11 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
         }
     }
 
-    public IReadOnlyList<ComponentView> Replicas() =>
-        [.. _reports.Values.Where(report => Now - report.At < Retention).Select(View).OrderBy(view => view.Name, StringComparer.Ordinal)];
+    public IReadOnlyList<ComponentView> Replicas() => ReplicasAt(Now);
+
+    /// <summary>The states when the last report arrived. A bus that hangs therefore makes no replica look silent.</summary>
+    public IReadOnlyList<ComponentView> ReplicasAtLastReport() =>
+        ReplicasAt(_reports.Values.Select(report => report.At).DefaultIfEmpty().Max());
 
     /// <summary>The nodes for which enough replicas report an extension that has not expired.</summary>
     public IReadOnlyList<NodeName> ExtendedNodes() =>
@@ -118,9 +121,14 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
         return new Report(message, now, validFor, LacksDatabase: age is null, confirmation ?? previous?.Confirmation);
     }
 
-    private ComponentView View(Report report)
+    private ComponentView[] ReplicasAt(TimeSpan at) =>
+    [
+        .. _reports.Values.Where(report => at - report.At < Retention).Select(report => View(report, at - report.At))
+            .OrderBy(view => view.Name, StringComparer.Ordinal),
+    ];
+
+    private static ComponentView View(Report report, TimeSpan age)
     {
-        TimeSpan age = Now - report.At;
         (string state, string? detail) = report switch
         {
             _ when age > report.ValidFor => (ComponentState.Unknown, $"no report for {(long)age.TotalSeconds} s"),

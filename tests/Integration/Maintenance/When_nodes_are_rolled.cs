@@ -75,6 +75,18 @@ public sealed class When_nodes_are_rolled(RealEngines servers) : IClassFixture<R
     }
 
     [Fact]
+    public async Task A_service_that_has_returned_does_not_pause_the_turn_of_the_next_node()
+    {
+        await using PatchDay day = await PatchDay.StartAsync();
+
+        await day.PostAsync("roll", new { command = "true", nodes = (string[])["n1", "n2"] });
+        await day.UntilRollIsAsync("completed");
+
+        Assert.Equal(["drain n1", "run n1", "undrain n1", "drain n2", "run n2", "undrain n2"], day.Acts);
+        Assert.Equal("n1", (await day.Cluster.HistoryAsync("web")).Last(step => step.To == ServiceState.Started).Owner?.Value);
+    }
+
+    [Fact]
     public async Task A_service_that_the_command_breaks_keeps_its_last_working_node()
     {
         await using PatchDay day = await PatchDay.StartAsync();

@@ -196,6 +196,7 @@ internal sealed class RollSteps(Roll roll, RollNodeView current, NodeView node, 
         return Enter(RollStep.Done, roll with
         {
             Turn = new(),
+            OpenRequests = [],
             Notes = away.Length == 0 ? roll.Notes
                 : roll.Notes.Add($"{away.Length} service(s) did not return to {Name}: {string.Join(", ", away.Take(FaultsNamedMax))}."),
         });

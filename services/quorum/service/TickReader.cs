@@ -129,7 +129,7 @@ internal sealed class TickReader(
     /// <summary>Only the replica that noticed says it; all read it from the row.</summary>
     private async Task SayItWentBackAsync(ArbiterState beaten, ArbiterSight highest, CancellationToken cancellationToken)
     {
-        ArbiterSight standing = ArbiterSight.Of(beaten);
+        ArbiterSight standing = ArbiterSight.Of(beaten with { Sequence = beaten.Sequence - 1 }); // as it was before the beat
         (string stored, string seen) = (standing.ToString(), highest.ToString());
         logger.ArbiterWentBack(stored, seen);
         await store.RunAsync(

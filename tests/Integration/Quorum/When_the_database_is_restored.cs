@@ -41,6 +41,7 @@ public sealed class When_the_database_is_restored(RealEngines engines) : IAsyncL
 
         Assert.NotEqual(HeartbeatVerdict.Granted, first.Verdict);
         Assert.StartsWith("#1130: The database lost committed data: found era 1, sequence ", raised.Text, StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"found (.*), expected at least \1$", raised.Text);
         Assert.NotEqual(HeartbeatVerdict.Granted, (await replica.BeatAsync("n1", "a2")).Verdict);
         Assert.Equal(1, await CountAsync("SELECT COUNT(*) FROM quorum_arbiter_event WHERE what = 'went back'"));
     }

@@ -170,6 +170,7 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
         string script = Regex.Replace(block, "compose exec (?!-T)", "compose exec -T ")
             .Replace("docker compose", string.Join(' ', _compose), StringComparison.Ordinal)
             .Replace(":8080", $":{_ports[0]}", StringComparison.Ordinal)
+            .Replace("secrets.tar", Path.Combine(_directory.FullName, "secrets.tar"), StringComparison.Ordinal)
             .Replace(">>.env", ">/dev/null", StringComparison.Ordinal);
         Dictionary<string, string?> environment = new(_environment) { ["COMPOSE_FILE"] = string.Join(':', Files()) };
         ProcessRun run = await ProcessRun.RunAsync("/bin/bash", ["-ec", $"cd '{Root}'\n{script}"], environment, ProgramTimeout);

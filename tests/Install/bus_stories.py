@@ -5,6 +5,7 @@ import json
 import re
 from collections.abc import Iterator
 
+import examples
 from faults import Fault
 from installation import SETUP_SECONDS_MAX, operate
 from layout import SHARED, SHARED_MOUNT
@@ -98,21 +99,17 @@ def _expect_logged_refusal(scene: Scene, broker: Machine) -> None:
 def _follow_documents(scene: Scene) -> None:
     console = scene.roles["standby"]
     _install_amqp_tools(console)
-    (command,), (query,) = _blocks("README.md", "amqp-publish"), _blocks("README.md", "psql")
+    command, query = examples.README_COMMAND.text(), examples.README_QUERY.text()
     console.type(command)
     scene.judge.expect(
         "the README's command",
         lambda: None if re.search(r"service:web +\| started +\| beta", rows := console.type(query)) else rows, ANSWER_SECONDS_MAX)
-    for statement in _blocks("docs/queries.md", "FROM quorate."):
-        say(console.run(f"{_blocks('docs/queries.md', 'psql')[0].strip()} --set ON_ERROR_STOP=1", stdin=statement))
-    (requests,) = _blocks("docs/queries.md", "curl")
+    for statement in examples.SQL_QUERIES:
+        say(console.run(f"{examples.PSQL.text().strip()} --set ON_ERROR_STOP=1", stdin=statement.text()))
+    requests = examples.HTTP_QUERIES.text()
     state, pending, history = json.loads(console.run(f"({requests}) | jq --slurp"))
     if (state["owner"], pending, history[-1]["to"]) != ("beta", [], "started"):
         raise Failure(f"the requests of queries.md returned {state}, {pending} and {history}")
-
-
-def _blocks(page: str, word: str) -> list[str]:
-    return [block for block in re.findall(r"^```\w*\n(.*?)^```", (ROOT / page).read_text(), re.MULTILINE | re.DOTALL) if word in block]
 
 
 def _install_amqp_tools(machine: Machine) -> None:

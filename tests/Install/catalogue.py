@@ -37,6 +37,7 @@ from guests.pair import Pair, pair
 from incidents import INCIDENTS, NEED_FENCE_DEVICES
 from layout import CLIENT, HOSTED, NAMES, ONE_SERVER, PAIR, REDUNDANT_LAYOUTS, THREE, WITNESS
 from layout_titles import titles_on
+from manual import by_hand, installing, operations, programs, reader, services
 from shell import ROOT, run
 from sources import BED, LAB, RUNNER, module_of, sources_of
 from story import Needs, Stage, Story, Suite
@@ -66,6 +67,7 @@ GUEST_PAIR = replace(GUESTS, name="guest-pair", layout=PAIR, install=Pair.instal
 GROWING = Needs("layouts", ONE_SERVER, installation.install, spares=NAMES[2:])
 BLANK = Needs("setup", THREE, None, has_workload=False)
 REPOSITORIES = Needs("repositories", ONE_SERVER, None, lambda _: images.daemon_image("dnf", ("dnf",), ()), has_workload=False)
+MANUAL = Needs("manual", THREE, installing.from_repository, lambda _: reader.image(), has_workload=False, disks=reader.DISKS)
 WITH_DATABASES = replace(BLANK, layout=PAIR, image=CLONES.image)
 
 NEED_BROKER_CLUSTER = ("broker-loss", "tool-without-broker", "emptied-settings", "separate-brokers")
@@ -214,11 +216,23 @@ def _guests() -> Iterator[Story]:
         ((*RESOURCES, *FENCING[:3], "deploy"), 300, (nodes.install, nodes.unit, nodes.reboot, nodes.busy, nodes.watchdog, nodes.pause)),
         ((*RESOURCES, "services/rmtab"), 400, (nfs.nfsserver, nfs.nfsexport)),
         (RESOURCES, 400, (resources.drbd, resources.drbdclone, nfs.nfsguide, virtual.libvirt, virtual.adoption, virtual.imported)),
+        (RESOURCES, 400, (virtual.vmguide,)),
         (RESOURCES, 300, (mounts.netfs,)),
         (FENCING, 400, (resources.scsi,)),
     ):
         yield from (Story(GUESTS, story.__name__, partial(Cluster.play, story), sources_of(story), areas, seconds) for story in stories)
     yield Story(GUEST_PAIR, "drbd-nfs", partial(Pair.play, pair), sources_of(pair), (*DAEMONS, "libraries/agents"), 1200)
+
+
+def _manual() -> Iterator[Story]:
+    for title, play, seconds in (
+        ("shared-disk", services.shared_disk, 150), ("daemons", services.daemons, 120), ("containers", services.containers, 90),
+        ("programs", programs.play, 180), ("settings", operations.settings, 45), ("restarts", operations.restarts, 600),
+    ):
+        yield _story(MANUAL, title, play, SETUP + RESOURCES, seconds)
+    for title, follow in ("quick-start", installing.readme), ("playbook", installing.ansible):
+        yield _procedure(replace(MANUAL, install=None), title, follow, SETUP, 240)
+    yield _story(replace(MANUAL, install=None), "by-hand", by_hand.play, SETUP, 240, destroys=True)
 
 
 CATALOGUE: list[Story | Suite] = [
@@ -248,6 +262,7 @@ CATALOGUE: list[Story | Suite] = [
     _procedure(replace(WITH_DATABASES, name="guides"), "pair-postgresql", guide_stories.play, SETUP + RESOURCES, 500),
     _procedure(replace(WITH_DATABASES, name="migration"), "from-pacemaker", migration.play, SETUP + RESOURCES, 600),
     _procedure(replace(BLANK, name="ansible"), "build-and-change", ansible_stories.build_and_change, SETUP, 900),
+    *_manual(),
     *_guests(),
 ]
 

@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
+import examples
 import fencing
 import images
 import network
@@ -13,7 +14,7 @@ import writers
 from installation import operate
 from layout import SHARED, SHARED_MOUNT, SUBNET
 from machine import Machine
-from shell import ROOT, run, say, wait
+from shell import run, say, wait
 from story import Stage
 from testbed import Testbed
 from writers import lives, require, writer
@@ -23,9 +24,8 @@ CONTAINERS = {f"quorate-{name}" for name in ("machine", "quorum", "scheduler", "
 MEMORY = "docker exec quorate-machine sh -c 'cat /proc/[0-9]*/smaps_rollup; true' | awk '/^Pss:/ {kB += $2} END {print int(kB / 1024)}'"
 
 
-def documented(start: str, image: str = "") -> str:
-    line: str = re.findall(f"^{start}.*", (ROOT / "docs/containers.md").read_text(), re.MULTILINE)[0]
-    return re.sub(r"quorate-host:\S+", image, line)
+def documented(example: examples.Example, image: str) -> str:
+    return re.sub(r"quorate-host:\S+", image, example.text().strip())
 
 
 def _set_up(machine: Machine, command: str) -> str:
@@ -42,18 +42,18 @@ def install(bed: Testbed, package: Path) -> None:
     def prepare(machine: Machine) -> None:
         machine.await_boot()
         operate(machine, f"docker load --input {SHARED_MOUNT}/image.tar; docker tag {image} quorate-host:next")
-        machine.run(documented("printf .*quorate-machine"))
+        machine.run(examples.HOST_COMMAND.text())
         writers.import_image(machine, ("docker",))
         writers.write_project(machine, "shop", exit_seconds=1, port=PORT)
 
     run("docker", "save", "--output", SHARED / "image.tar", image)
     bed.on_each(prepare)
     first, *others = bed.servers
-    created = _set_up(first, documented(f"docker run .* init --nodes {','.join(bed.layout.nodes)}$", image))
+    created = _set_up(first, documented(examples.HOST_INIT[len(bed.layout.nodes)], image))
     for machine in others:
         _set_up(machine, re.findall(r"docker run .* join \S+", created)[0])
     for witness in (bed.machines[name] for name in bed.layout.witnesses):
-        operate(witness, documented("docker run .* join --witness", image).replace("TOKEN", first.run("quorate node token").strip()))
+        operate(witness, documented(examples.HOST_WITNESS, image).replace("TOKEN", first.run("quorate node token").strip()))
         require(witness.run("docker ps --all --format '{{.Names}}'").split() == ["quorate-machine"], "the witness is one container")
         say(f"  the witness uses {witness.run(MEMORY).strip()} MB")
     fencing.set_fence_devices(first, True)
@@ -159,12 +159,12 @@ def upgrade(bed: Testbed) -> None:
     move_to(bed.servers[0])
     fences = len(bed.fence_device.switched_off)
     for machine in bed.servers:
-        operate(machine, documented("docker run .* upgrade", "quorate-host:next"))
+        operate(machine, documented(examples.HOST_UPGRADE, "quorate-host:next"))
         used = machine.run("docker ps --filter name=quorate- --format '{{.Image}}'").split()
         require(used == ["quorate-host:next"] * len(CONTAINERS), f"all containers are replaced: {used}")
         wait("the project responds", responder)
     for name in bed.layout.witnesses:
-        operate(bed.machines[name], documented("docker run .* upgrade", "quorate-host:next"))
+        operate(bed.machines[name], documented(examples.HOST_UPGRADE, "quorate-host:next"))
     require(len(bed.fence_device.switched_off) == fences, "no host is fenced")
 
 
@@ -172,7 +172,7 @@ def _erase(machine: Machine) -> str:
     """Returns the command that runs the image."""
     image = machine.run("docker inspect --format '{{.Config.Image}}' quorate-machine").strip()
     operate(machine, "docker stop quorate-machine; docker rm --force $(docker ps -aq --filter name=quorate-); rm -r /var/lib/quorate-host")
-    return documented("docker run .* upgrade", image).removesuffix(" upgrade")
+    return documented(examples.HOST_UPGRADE, image).removesuffix(" upgrade")
 
 
 def hung_scheduler(bed: Testbed) -> None:

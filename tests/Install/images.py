@@ -56,7 +56,10 @@ def newest_image() -> str:
 def engine_image(is_bare: bool) -> str:
     """A Debian 12 machine with Docker and nothing else, or else with Podman and the package's dependencies too."""
     base, image = ("debian:bookworm-slim", "host") if is_bare else (machine_image("bookworm"), "engines")
-    packages = "" if is_bare else "docker-compose podman podman-compose"
+    return with_docker(base, image, "" if is_bare else "docker-compose podman podman-compose")
+
+
+def with_docker(base: str, image: str, packages: str) -> str:
     say(f"building quorate-test-machine:{image}")
     run("docker", "build", "--quiet", f"--build-arg=BASE={base}", f"--build-arg=PACKAGES={packages}", f"--tag=quorate-test-machine:{image}",
         "-", stdin=(ROOT / "tests/Install/Dockerfile.containers").read_text(), seconds=BUILD_SECONDS_MAX)

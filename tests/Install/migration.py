@@ -9,6 +9,7 @@ from itertools import count
 from pathlib import Path
 
 import clone_setup
+import examples
 import installation
 import pacemaker
 from clone_clusters import Cluster, PacemakerCluster
@@ -90,7 +91,7 @@ def _daemons(bed: Testbed) -> dict[str, list[str]]:
 
 def _to_quorate(bed: Testbed, cluster: Cluster, pause_seconds: int = 0) -> None:
     first, second = bed.servers
-    imported = first.attempt("quorate import pacemaker --verify >/root/cluster.conf")
+    imported = first.attempt(f"cd\n{examples.IMPORT.text()}")
     say(imported.stderr.rstrip())
     if imported.returncode > 1 or "different placements: 0" not in imported.stderr:
         raise Failure(f"the import exited with {imported.returncode}")

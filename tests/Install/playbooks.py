@@ -22,6 +22,22 @@ JOIN_TOKEN = re.compile(r"[\w.-]+:\d{10}:[\w-]{43}:[\w-]{43}")
 RECAP = re.compile(r"^(\S+) +: ok=\d+ +changed=(\d+) ", re.MULTILINE)
 
 
+def ansible_settings(directory: Path) -> dict[str, str]:
+    return {
+        "LC_ALL": "C.UTF-8",
+        "ANSIBLE_HOME": str(directory / "home"),
+        "ANSIBLE_COLLECTIONS_PATH": str(directory / "collections"),
+        "ANSIBLE_COLLECTIONS_SCAN_SYS_PATH": "false",
+        "ANSIBLE_NOCOLOR": "true",
+        "ANSIBLE_PIPELINING": "true",
+        "ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3",
+        "ANSIBLE_SSH_EXECUTABLE": str(SOURCES / "ssh"),
+        "ANSIBLE_SSH_TRANSFER_METHOD": "piped",
+        "QUORATE_INSTALL_PROJECT": PROJECT,
+        "QUORATE_SSH_LOG": str(directory / "ssh.log"),
+    }
+
+
 @dataclass(frozen=True)
 class Run:
     has_passed: bool
@@ -59,19 +75,7 @@ class Controller:
         self._runs = 0
         shutil.rmtree(DIRECTORY, ignore_errors=True)
         archive = run(ROOT / "scripts/package", DIRECTORY, "--format", "ansible").strip()
-        self._settings = {
-            "LC_ALL": "C.UTF-8",
-            "ANSIBLE_HOME": str(DIRECTORY / "home"),
-            "ANSIBLE_COLLECTIONS_PATH": str(DIRECTORY / "collections"),
-            "ANSIBLE_COLLECTIONS_SCAN_SYS_PATH": "false",
-            "ANSIBLE_NOCOLOR": "true",
-            "ANSIBLE_PIPELINING": "true",
-            "ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3",
-            "ANSIBLE_SSH_EXECUTABLE": str(SOURCES / "ssh"),
-            "ANSIBLE_SSH_TRANSFER_METHOD": "piped",
-            "QUORATE_INSTALL_PROJECT": PROJECT,
-            "QUORATE_SSH_LOG": str(DIRECTORY / "ssh.log"),
-        }
+        self._settings = ansible_settings(DIRECTORY)
         environment = ("env", *(f"{name}={value}" for name, value in self._settings.items()))
         run(*environment, "ansible-galaxy", "collection", "install", "--offline", archive)
         say(run(*environment, "ansible-playbook", "--version").splitlines()[0])

@@ -1,5 +1,6 @@
 """A machine is installed anew, and takes the place of the old one or restores a backup by mistake."""
 
+import examples
 import network
 from faults import Fault
 from installation import address_option, operate, prepare_machine
@@ -19,7 +20,7 @@ def reinstall(machine: Machine, has_new_address: bool = False) -> None:
 
 def take_place(scene: Scene, machine: Machine, sponsor: Machine) -> None:
     scene.judge.api.read_credentials(sponsor.name)  # the token of the replaced machine is revoked
-    operate(machine, f"quorate join --replace {sponsor.run('quorate node token').strip()}{address_option(machine.name)}")
+    operate(machine, examples.REPLACE.text({"TOKEN": sponsor.run("quorate node token").strip() + address_option(machine.name)}))
 
 
 def expect_refusal(machine: Machine, command: str, reason: str) -> None:

@@ -5,6 +5,7 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+import examples
 import images
 import installation
 from console import Console
@@ -13,21 +14,17 @@ from shell import ROOT, run, say
 from story import Stage
 
 URL = "http://127.0.0.1:8100"
-KEY, OTHER_KEY = "builder@cluster.test", "other@cluster.test"
+VALUES = {"https://example.com/quorate": URL}
+WITH_OTHER_KEY = VALUES | {"https://example.com/quorate/quorate.asc": f"{URL}/other.asc"}
+KEY, OTHER_KEY = "builder@example.com", "other@cluster.test"
 FIRST, NEXT = "1.0.0", "1.0.1"
-DNF = "dnf --assumeyes --releasever 9 --refresh"
+DNF = "dnf --assumeyes --releasever 9 --refresh --setopt skip_if_unavailable=0"
 NODE_PROCESS = "systemctl show --value --property MainPID quorate-node"
 
-APT_SOURCE = f"deb [signed-by=/etc/apt/keyrings/quorate.asc] {URL}/apt stable main"
-DNF_SOURCE = f"""\
-[quorate]
-name=Quorate
-baseurl={URL}/rpm
-gpgkey={URL}/%s.asc
-gpgcheck=1
-repo_gpgcheck=1
-skip_if_unavailable=0
-"""
+SERVER = f"""[Service]
+ExecStart=python3 -m http.server --bind 127.0.0.1 --directory {SHARED_MOUNT}/site/repository 8100
+[Install]
+WantedBy=multi-user.target"""
 
 # The machine has these from Debian's packages, which rpm does not know. The names are those of RHEL 9.
 DEPENDENCIES = """\
@@ -46,18 +43,17 @@ Provides: iproute, perl-interpreter, procps-ng, shadow-utils
 
 def play(stage: Stage) -> None:
     server, node = consoles = [Console(stage.bed.machines[name]) for name in stage.bed.layout.nodes]
-    with _builder(stage.package) as builder:
-        _publish(builder, FIRST)
+    with builder(stage.package) as directory:
+        publish(directory, FIRST)
         for console in consoles:
-            console.run(f"systemd-run python3 -m http.server --bind 127.0.0.1 --directory {SHARED_MOUNT}/site/repository 8100")
-            console.wait("the repositories are served", f"curl --fail {URL}/quorate.asc")
+            serve(console)
         _install_with_apt(server)
         _install_with_dnf(node)
         node.run(server.init(f"quorate init --nodes {server.name},{node.name} --servers 1"))
         server.await_nodes(2)
         stage.bed.on_each(installation.install_agent)
         installation.add_local_service(server.machine, "web", node.name)
-        _publish(builder, NEXT)
+        publish(directory, NEXT)
 
     for console, upgrade in (server, "apt-get update --error-on=any && apt-get upgrade --yes"), (node, f"{DNF} upgrade"):
         process = console.run(NODE_PROCESS)
@@ -73,7 +69,7 @@ def play(stage: Stage) -> None:
 
 
 @contextlib.contextmanager
-def _builder(package: Path) -> Iterator[Path]:
+def builder(package: Path) -> Iterator[Path]:
     """Gives a keyring's directory, which also has the programs of the package."""
     with tempfile.TemporaryDirectory() as directory:
         try:
@@ -87,26 +83,31 @@ def _builder(package: Path) -> Iterator[Path]:
             run("gpgconf", "--homedir", directory, "--kill", "gpg-agent")
 
 
-def _publish(builder: Path, version: str) -> None:
+def publish(directory: Path, version: str, formats: tuple[str, ...] = ("deb", "rpm")) -> None:
     say(f"publishing {version}")
-    run("env", f"GNUPGHOME={builder}", ROOT / "scripts/package", SHARED / "site", "--published", builder / "tree/usr/lib/quorate",
-        "--version", version, "--format", "deb", "--format", "rpm", "--key", KEY, seconds=images.BUILD_SECONDS_MAX)
+    options = f"--published {directory}/tree/usr/lib/quorate --version {version} --format {' --format '.join(formats)}"
+    run("env", f"--chdir={ROOT}", f"GNUPGHOME={directory}", "bash", "-ec", examples.SIGN.text({"OUTDIR": f"{SHARED}/site {options}"}),
+        seconds=images.BUILD_SECONDS_MAX)
+
+
+def serve(console: Console) -> None:
+    console.machine.write("/etc/systemd/system/repositories.service", SERVER)
+    console.run("systemctl enable --now repositories")
+    console.wait("the repositories are served", f"curl --fail {URL}/quorate.asc")
 
 
 def _install_with_apt(console: Console) -> None:
-    console.run(f"rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*; echo '{APT_SOURCE}' >/etc/apt/sources.list.d/quorate.list")
-    console.run(f"curl --fail --output /etc/apt/keyrings/quorate.asc {URL}/other.asc")
-    console.refuses("apt-get update", "is not signed")
-    console.run(f"curl --fail --output /etc/apt/keyrings/quorate.asc {URL}/quorate.asc")
-    console.run("apt-get update --error-on=any && DEBIAN_FRONTEND=noninteractive apt-get install --yes quorate")
+    console.run("rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*")
+    console.refuses(examples.APT.text(WITH_OTHER_KEY), "is not signed")
+    console.run(f"export DEBIAN_FRONTEND=noninteractive\n{examples.APT.text(VALUES)}")
 
 
 def _install_with_dnf(console: Console) -> None:
     machine = console.machine
     machine.run("cat >/root/dependencies.spec; rpmbuild -bb /root/dependencies.spec", stdin=DEPENDENCIES)
     machine.run("rpm --force-debian --install /root/rpmbuild/RPMS/*/dependencies-*.rpm")
-    machine.run("install -D --mode 644 /dev/stdin /etc/yum.repos.d/quorate.repo", stdin=DNF_SOURCE % "other")
+    machine.run("install -D --mode 644 /dev/stdin /etc/yum.repos.d/quorate.repo", stdin=examples.DNF.text(WITH_OTHER_KEY))
     console.refuses(f"{DNF} install quorate", "repomd.xml GPG signature verification error")
-    machine.run("cat >/etc/yum.repos.d/quorate.repo", stdin=DNF_SOURCE % "quorate")
+    machine.run("cat >/etc/yum.repos.d/quorate.repo", stdin=examples.DNF.text(VALUES))
     console.run(f"{DNF} install quorate")
     console.check("the RPM has the builder's signature", f"rpm --checksig {SHARED_MOUNT}/site/repository/rpm/*.rpm | grep 'signatures OK'")

@@ -4,6 +4,7 @@ import contextlib
 import shutil
 from collections.abc import Iterator
 
+import examples
 import images
 import installation
 from console import Console
@@ -63,7 +64,8 @@ def existing_engines(alpha: Console, beta: Console, gamma: Console) -> None:
           -c 'CREATE DATABASE one OWNER app' -c 'CREATE DATABASE two OWNER app'""")
     alpha.refuses(f"{init}=postgres {broker}", "is not empty")
     alpha.refuses(f"{init}=one {broker.replace('amqp:', 'amqps:')}", "cannot connect to gamma:5671")
-    beta.run(alpha.init(f"{init}=one {broker}"))
+    alpha.run("echo 'Host=gamma;Username=app;Password=secret;Database=one' >database; echo http://admin:secret@gamma:15672 >management")
+    beta.run(alpha.init(examples.INIT_WITH_ENGINES.text({"amqps://mq:5671": "amqp://gamma"})))
     beta.await_nodes(2)
     beta.run("quorate node remove beta")
     alpha.run("quorate node remove alpha")

@@ -16,6 +16,8 @@ _FURTHER_FILES = {
     "guide_stories": (f"{BED}/unit_stories.py", f"{BED}/postgresql_story.py", "docs/guide-daemon.md", "docs/two-machines.md",
                       "docs/guide-postgresql.md"),
     "host_stories": ("docs/containers.md",),
+    **{f"manual.{name}": ("README.md", "docs/*.md", f"{BED}/manual/reader.py")
+       for name in ("by_hand", "installing", "operations", "programs", "services")},
     "package_story": (f"{BED}/package_trial.py", f"{BED}/debian_packages.py"),
     "roll_stories": (f"{BED}/rolls.py", f"{BED}/package_trial.py", f"{BED}/debian_packages.py", f"{BED}/ansible/upgrade.yml"),
     "process_storm": (f"{BED}/agents",),

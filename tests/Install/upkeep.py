@@ -5,6 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
+import examples
 from engines import LOCAL_PSQL
 from installation import install_package, operate, share
 from layout import SHARED_MOUNT
@@ -86,10 +87,10 @@ def restore(scene: Scene, keeps_services: bool, package: Path | None = None) -> 
         first.run(f"head --bytes=-200 {BACKUP} >/root/damaged")
         _expect_refusal(first, "/root/damaged", "is damaged")
         first.run("test ! -e /etc/quorate")
-        join = re.findall(r"--adopt (\S{40,})", operate(first, f"quorate restore {BACKUP}"))[0]
+        join = re.findall(r"--adopt (\S{40,})", operate(first, examples.RESTORE.lines({"FILE": BACKUP})[0]))[0]
         for name in scene.layout.members[1:]:
             testbed.machines[name].run("install -D /dev/stdin /etc/quorate/environment", stdin=first.run("cat /etc/quorate/environment"))
-            operate(testbed.machines[name], f"quorate join {'--witness' if name in scene.layout.witnesses else '--adopt'} {join}")
+            operate(testbed.machines[name], examples.RESTORE.lines({"TOKEN": join})[2 if name in scene.layout.witnesses else 1])
     if first.run("quorate config show") != configuration:
         judge.report("the restored configuration differs")
     judge.expect_text(first, "quorate doctor", CRASHED)

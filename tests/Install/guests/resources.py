@@ -1,5 +1,6 @@
 """Stories with DRBD and SCSI reservations."""
 
+import examples
 from guest import Guest
 from guests.cluster import PROBE_PORT, SCSI_DISK, Cluster, service
 from layout import GUEST_ADDRESSES
@@ -76,13 +77,12 @@ def drbd(cluster: Cluster) -> None:
 def drbdclone(cluster: Cluster) -> None:
     """linbit:drbd in a promotable clone keeps a file system's data through a power loss, and an outdated disk is not promoted."""
     alpha, beta = cluster.guests
-    handler = "/opt/quorate/agents/quorate/lib/drbd-handler"
 
     def add_handlers(guest: Guest) -> None:
         guest.run("drbdadm down mirror")
         guest.write("/etc/drbd.d/global_common.conf", f"""global {{ usage-count no; }}
             common {{ disk {{ fencing resource-only; }}
-              handlers {{ fence-peer "{handler} fence"; after-resync-target "{handler} unfence"; }} }}""")
+              {examples.DRBD_HANDLERS.text()} }}""")
 
     def is_claimed() -> bool:
         return "drbd-up-to-date-mirror" in cluster.server.run("quorate attributes")

@@ -2,6 +2,7 @@
 
 from xml.etree import ElementTree
 
+import examples
 from guest import Guest
 from guests.cluster import Cluster
 from shell import check, parallel, wait
@@ -62,6 +63,23 @@ def libvirt(cluster: Cluster) -> None:
     check_only_copy(cluster, beta, boot)
     cluster.command("disable", "vm:tiny")
     check("beta runs no guest", not beta.run("virsh list --name"))
+
+
+def vmguide(cluster: Cluster) -> None:
+    """The commands of docs/guide-vm.md adopt a running guest, and drill it."""
+    alpha, beta = cluster.guests
+    parallel(cluster.guests, prepare)
+    cluster.configure("")
+    alpha.type("virsh create /etc/guests/tiny.xml")
+    boot = await_boot(alpha)
+    alpha.type(examples.DUMP_GUEST.text({"erp": "tiny"}))
+    beta.write("/etc/guests/tiny.xml", alpha.run("cat /etc/guests/tiny.xml"))
+    values = {"erp": "tiny", "path=": "domain=guests migrate_options=--unsafe path="}
+    check("the drill visits beta", "beta" in cluster.server.type(examples.ADD_GUEST.text(values), 3 * cluster.wait_seconds))
+    check_only_copy(cluster, alpha, boot)
+    cluster.server.type("quorate service remove vm:tiny")
+    check_only_copy(cluster, alpha, boot)
+    alpha.run("virsh destroy tiny")
 
 
 def adoption(cluster: Cluster) -> None:

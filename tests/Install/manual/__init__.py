@@ -1,0 +1,1 @@
+"""Stories that run the examples of the manual."""

@@ -17,6 +17,21 @@ internal sealed class RollProgress(ClusterApi api, bool isJson)
 
     public async Task<int> FollowAsync(CancellationToken cancellation)
     {
+        try
+        {
+            return await PrintStepsAsync(cancellation);
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            // The roll's own reboot of this machine also ends the command.
+            await Console.Error.WriteLineAsync(
+                "quorate: interrupted; the roll continues. Follow it with: quorate roll status --watch", CancellationToken.None);
+            return ExitCode.NoAnswer;
+        }
+    }
+
+    private async Task<int> PrintStepsAsync(CancellationToken cancellation)
+    {
         if (!isJson)
         {
             Console.WriteLine("The roll runs in the cluster. If this command ends, follow it with: quorate roll status --watch");

@@ -34,6 +34,9 @@ public sealed record InventoryEntry
     /// <summary>A <see cref="Contracts.CheckResult"/>; null unless the service runs on the node.</summary>
     public string? CheckResult { get; init; }
 
+    /// <summary>From the end of the start until all request checks began to pass; null without any, or while one does not pass.</summary>
+    public long? ServedAfterMilliseconds { get; init; }
+
     /// <summary>Whether the node treats the service as frozen.</summary>
     public bool? IsFrozen { get; init; }
 

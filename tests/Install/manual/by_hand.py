@@ -52,7 +52,7 @@ def _restore_database(reader: Reader, client: str) -> None:
     for console in reader.consoles:
         console.wait("the service has stopped", f"! ip address | grep {VALUES['192.0.2.10']}/")
     reader.everywhere("systemctl start quorate-quorum quorate-scheduler")
-    reader.alpha.wait("the restored database is accepted", f"{client}quorate arbiter accept >&2")
+    reader.alpha.wait("the restored database is accepted", f"{client}quorate arbiter accept --yes >&2")
     services = reader.alpha.run(f"{client}quorate wait web --timeout 120; quorate relocate web; quorate service list")
     check("the configuration is that of the dump", "later" not in services, services)
 

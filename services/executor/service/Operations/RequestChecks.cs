@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Status;
@@ -12,9 +13,14 @@ internal sealed class RequestChecks(ServiceName service, FactStore facts)
     private readonly Dictionary<StatusCheck, RequestFailures> _states = [];
     private readonly Dictionary<StatusCheck, (RequestVerdict, int?)> _lastFailures = [];
     private readonly Dictionary<StatusCheck, long> _activeSince = [];
+    private readonly ConcurrentDictionary<StatusCheck, long?> _passingSince = [];
+
+    /// <summary>The instant since which all have passed; null without any, or while one does not pass. Any thread may read it.</summary>
+    public long? PassingSince => _passingSince.Values is var instants && instants.Contains(null) ? null : instants.Max();
 
     /// <summary>Begins the start period.</summary>
-    public void Begin(StatusCheck check, RequestCheck settings, long now) => _states[check] = new(settings, now);
+    public void Begin(StatusCheck check, RequestCheck settings, long now) =>
+        (_states[check], _passingSince[check]) = (new(settings, now), null);
 
     /// <summary>Begins the start periods again if the check of a unit shows that systemd restarts it, as after an upgrade.</summary>
     public void NoteRestart(StatusCheck unit, AgentResult result, long now)
@@ -38,11 +44,12 @@ internal sealed class RequestChecks(ServiceName service, FactStore facts)
     /// <summary>True if the check has caused a recovery, on any node, and has not passed since.</summary>
     public bool IsFailing(StatusCheck check) => facts.Of(service, check.Resource)?.ContainsKey(RequestCheck.FailingFact) == true;
 
-    public void Pass(StatusCheck check)
+    public void Pass(StatusCheck check, long now)
     {
         if (_states.GetValueOrDefault(check) is { } state)
         {
             _states[check] = state.Pass();
+            _passingSince[check] ??= now;
             _lastFailures.Remove(check);
             facts.Merge(service, check.Resource, [new(RequestCheck.PassedFact, state.Settings.Digest), new(RequestCheck.FailingFact, "")]);
         }
@@ -53,6 +60,7 @@ internal sealed class RequestChecks(ServiceName service, FactStore facts)
         StatusCheck check, AgentInvocation run, AgentResult result, long beganAt)
     {
         RequestCheck settings = _states[check].Settings;
+        _passingSince[check] = null;
         bool isProven = facts.Of(service, check.Resource)?.GetValueOrDefault(RequestCheck.PassedFact) == settings.Digest;
         (RequestVerdict verdict, _states[check]) = _states[check].Fail(beganAt, RequestCheck.IsResponse(result.ExitCode), isProven);
         if (!isProven || verdict is RequestVerdict.Broken or RequestVerdict.FailingSinceStart)

@@ -18,6 +18,7 @@ internal sealed class ServiceChecks
     private readonly ServiceName _service;
     private readonly ActorContext _context;
     private readonly long _startEpoch;
+    private readonly long _startedAt;
     private readonly ImmutableArray<ResourceNode> _steps;
     private readonly ImmutableDictionary<StatusCheck, AgentInvocation> _runs;
     private readonly Degradations _degraded = new();
@@ -30,7 +31,7 @@ internal sealed class ServiceChecks
 
     public ServiceChecks(ServiceName service, ActorContext context, ResourceNode tree, long startEpoch)
     {
-        (_service, _context, _startEpoch) = (service, context, startEpoch);
+        (_service, _context, _startEpoch, _startedAt) = (service, context, startEpoch, context.Clock.Now);
         _steps = ResourceOrder.Start(tree);
         _runs = StatusPlan.Of(tree).DistinctBy(row => row.Check).ToImmutableDictionary(row => row.Check, row => OnNode.Named(row.Run, context.Node));
         _schedule = StatusSchedule.Begin(_runs.Keys, _context.Clock.Now);
@@ -53,6 +54,9 @@ internal sealed class ServiceChecks
 
     /// <inheritdoc cref="FirstChecks.Result"/>
     public string Result => _first.Result;
+
+    /// <inheritdoc cref="InventoryEntry.ServedAfterMilliseconds"/>
+    public long? ServedAfterMilliseconds => _requests.PassingSince - _startedAt;
 
     /// <summary>The time until the next look for due checks.</summary>
     public TimeSpan Pause => _first.NextDue is { } due && _context.Clock.Until(due) is var wait && wait < PeriodicPause
@@ -171,7 +175,7 @@ internal sealed class ServiceChecks
 
         _first = result.IsUnsettled ? _first.Postpone(check, _context.Clock.Now) : _first.Pass(check, began);
         (_failing, Unproven) = (_failing.Remove(check), Unproven.Remove(check.Resource));
-        _requests.Pass(check);
+        _requests.Pass(check, _context.Clock.Now);
         _requests.NoteRestart(check, result, _context.Clock.Now);
         if (!AgentMeaning.IsDegraded(run.Class, result))
         {
@@ -279,7 +283,7 @@ internal sealed class ServiceChecks
                 why = await _repairs.RepairAsync(check.Step, leaveOut, Recovery.LeavingOut([check.Resource]), cancellation);
             }
 
-            return why is null || (!cancellation.IsCancellationRequested && Fail(check, result, $"{detail}; {why}"));
+            return why is null || (!cancellation.IsCancellationRequested && Fail(check, result, why.Length == 0 ? detail : $"{detail}; {why}"));
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {

@@ -23,6 +23,7 @@ internal static class InventoryOf
         LeftStopped = service is { Checks.IsPartial: true } ? taken.LeftStopped : null,
         FailedResource = service?.Checks?.FailedResource,
         CheckResult = service?.Checks?.Result,
+        ServedAfterMilliseconds = service?.Checks?.ServedAfterMilliseconds,
         Degradation = service?.Checks?.Degradation,
         NotStarted = service is { MayRun: true } ? service.NotStarted : null,
     };

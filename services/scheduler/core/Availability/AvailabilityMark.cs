@@ -19,8 +19,8 @@ internal sealed record AvailabilityMark(string Kind, DateTimeOffset At, string C
     /// <param name="before">The record before it.</param>
     /// <param name="next">The record after it.</param>
     /// <param name="situation">What it was made in.</param>
-    /// <param name="failure">The report that caused it, if any.</param>
-    public static AvailabilityMark? Of(ServiceRecord before, ServiceRecord next, ServiceSituation situation, ServiceStatusFailed? failure)
+    /// <param name="cause">The event that was decided.</param>
+    public static AvailabilityMark? Of(ServiceRecord before, ServiceRecord next, ServiceSituation situation, ServiceEvent? cause)
     {
         bool isAsked = situation.Definition is { } definition && ResourceOrder.Start(definition.Tree).Any(RequestCheck.Is);
         DateTimeOffset now = situation.Now;
@@ -31,8 +31,11 @@ internal sealed record AvailabilityMark(string Kind, DateTimeOffset At, string C
 
         if (Serves(next, isAsked) && !Serves(before, isAsked))
         {
-            // Without a request check, the first status check only confirms the start.
-            return new(Works, !isAsked && before.Checks?.FailedAt <= next.Since ? next.Since : now, "");
+            // The first checks end some seconds after the start. They only confirm it, or the first request that passed.
+            long? after = !isAsked ? 0 : (cause as ServiceEvent.InventoryReported)?.Entry?.ServedAfterMilliseconds;
+            bool isFirstRun = isAsked ? !(before.Checks?.FailedAt > next.Since) : before.Checks?.FailedAt <= next.Since;
+            DateTimeOffset? served = isFirstRun ? next.Since + LengthOf(after) : null;
+            return new(Works, served < now ? served.Value : now, "");
         }
 
         if (OfLoss(before, next, situation) is { } loss)
@@ -42,7 +45,7 @@ internal sealed record AvailabilityMark(string Kind, DateTimeOffset At, string C
 
         if (HasFailed(next) && (!HasFailed(before) || next.Checks?.FailedAt != before.Checks?.FailedAt))
         {
-            DateTimeOffset evidence = now - TimeSpan.FromMilliseconds(Math.Clamp(failure?.WorkedMillisecondsAgo ?? 0, 0, int.MaxValue));
+            DateTimeOffset evidence = now - LengthOf((cause as ServiceEvent.StatusFailed)?.Report.WorkedMillisecondsAgo).GetValueOrDefault();
             return new(
                 next.IsFrozen ? Planned : Unplanned, evidence > before.Since ? evidence : before.Since, next.Checks?.Cause ?? next.Reason);
         }
@@ -59,6 +62,9 @@ internal sealed record AvailabilityMark(string Kind, DateTimeOffset At, string C
             new(HasFailed(record) ? Unplanned : Planned, now, record.Reason),
         _ => null,
     };
+
+    private static TimeSpan? LengthOf(long? milliseconds) =>
+        milliseconds is { } reported ? TimeSpan.FromMilliseconds(Math.Clamp(reported, 0, int.MaxValue)) : null;
 
     private static bool Runs(ServiceRecord record) =>
         record is { State: ServiceState.Started or ServiceState.Migrating, FailedResource: null }

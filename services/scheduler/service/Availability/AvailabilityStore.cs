@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Dapper;
-using Quorate.Contracts.V1;
 using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Availability;
@@ -23,7 +22,7 @@ internal static class AvailabilityStore
         from step in saga.Steps
         where step.Decision.IsChanged
         let situation = step.Decision.At is { } at ? saga.Situation with { Now = at } : saga.Situation
-        let mark = AvailabilityMark.Of(step.Before, step.Decision.Next, situation, FailureIn(step))
+        let mark = AvailabilityMark.Of(step.Before, step.Decision.Next, situation, step.Input.Event)
         where mark is not null
         select new object?[] { step.Before.Name.Value, mark.At.ToUnixTimeMilliseconds(), mark.Kind, CauseOf(mark) });
 
@@ -61,8 +60,6 @@ internal static class AvailabilityStore
             rows, transaction, cancellationToken: ct));
         await transaction.CommitAsync(ct);
     }
-
-    private static ServiceStatusFailed? FailureIn(SagaStep step) => (step.Input.Event as ServiceEvent.StatusFailed)?.Report;
 
     private static string CauseOf(AvailabilityMark mark) => SchedulerJson.Storable(Model.PlainText.Shorten(mark.Cause, CauseLengthMax));
 }

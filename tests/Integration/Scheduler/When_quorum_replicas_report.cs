@@ -28,10 +28,11 @@ public sealed class When_quorum_replicas_report
     [Fact]
     public void A_replica_is_missed_only_if_the_bus_has_delivered_a_later_report()
     {
+        TimeSpan validFor = TimeSpan.FromMilliseconds(ReplicaReports.Current("q1").Status!.TtlMilliseconds);
         _reports.Add(ReplicaReports.Current("q1"));
-        _time.Advance(Ttl / 2);
+        _time.Advance(validFor / 2);
         _reports.Add(ReplicaReports.Current("q2"));
-        _time.Advance(Ttl * 0.75);
+        _time.Advance(validFor * 0.75);
         Assert.Equal(["unknown", "up"], _reports.Replicas().Select(replica => replica.State));
         Assert.Equal(["up", "up"], _reports.ReplicasAtLastReport().Select(replica => replica.State));
 

@@ -106,7 +106,7 @@ HAND_SECRETS = _in("manual-installation", "broker users")
 HAND_COPY = _in("manual-installation", "chmod 600")
 HAND_START = _in("manual-installation", "systemctl enable")
 HAND_CLIENT = _in("manual-installation", "export ")
-HAND_DATABASES = _in("manual-installation", "Quorate__Database=")
+HAND_DATABASES = _in("manual-installation", "Host=db1")
 HAND_BROKERS = _in("manual-installation", "Quorate__BusNodes")
 HAND_TLS = _in("manual-installation", "Kestrel")
 

@@ -177,7 +177,8 @@ class Judge:
     def accept_abandoned_database(self, machines: Collection[Machine]) -> None:
         """Until now, these used a database that an operator gave up. Their logs may say that it is behind; the cluster may not."""
         self._abandoned_until.update({machine.name: time.time() for machine in machines})
-        self.client.acknowledged.clear()
+        if self._has_workload:
+            self.client.acknowledged.clear()
 
     def expect_commands_kept(self) -> None:
         """The cluster has reported lost commits, but none of them was a command."""

@@ -60,14 +60,13 @@ def _restore_database(reader: Reader, client: str) -> None:
 def _list_servers(reader: Reader) -> None:
     """Only the last server of each list exists."""
     password = reader.gamma.machine.run("cat /etc/quorate/secrets/database").strip().partition("Password=")[2]
-    account = reader.gamma.machine.run("cat /etc/quorate/secrets/scheduler").partition("//")[2].partition("@")[0]
     values = {
         "db1": "beta", "db2": "gamma", "db3:5433": "alpha:5432", "quorate;Password=secret": f"quorate_writer;Password={password}",
-        "rabbit1": "beta", "rabbit2": "gamma", "rabbit3": "alpha", "quorate:secret": account,
+        "rabbit2": "gamma", "rabbit3": "alpha",
     }
-    reader.gamma.machine.write("/etc/quorate/lists", examples.HAND_DATABASES.text(values) + examples.HAND_BROKERS.text(values))
-    reader.gamma.machine.write("/etc/systemd/system/quorate-scheduler.service.d/a.conf", "[Service]\nEnvironmentFile=/etc/quorate/lists")
-    reader.gamma.run("systemctl daemon-reload; systemctl restart quorate-scheduler")
+    reader.gamma.machine.run("cat >/etc/quorate/secrets/database", stdin=examples.HAND_DATABASES.text(values))
+    reader.gamma.machine.run("cat >>/etc/quorate/environment", stdin=examples.HAND_BROKERS.text(values))
+    reader.gamma.run("sed -i s/@alpha/@beta/ /etc/quorate/secrets/scheduler; systemctl restart quorate-scheduler")
     reader.gamma.wait("the scheduler finds both servers", "quorate health http://127.0.0.1:8080 >&2")
 
 

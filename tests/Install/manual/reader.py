@@ -23,7 +23,7 @@ VALUES = {
     "192.0.2.100": f"{SUBNET}.100", "192.0.2.101": f"{SUBNET}.101",
     "/dev/disk/by-id/wwn-0x5000c500a1b2c3d4": SharedDisk("db").device,
 }
-TOOLS = ("openssh-server", "amqp-tools", "python3-pika", "redis-server", "python3-aiosmtpd", "openipmi", "ipmitool", "snmpd", "snmp")
+TOOLS = ("openssh-server", "sudo", "amqp-tools", "redis-server", "python3-aiosmtpd", "openipmi", "ipmitool", "snmpd", "snmp")
 
 PREPARATION = f"""
 systemctl is-system-running --wait || true

@@ -26,10 +26,11 @@ CRITICAL_SECONDS_MAX = 30
 DATABASE_SECONDS_MAX = 90
 CHECK_SECONDS = 30  # the default status interval
 NOTICEABLE_SECONDS = 2
+MAIL_SERVER = f"python3 -m aiosmtpd --nosetuid --listen 0.0.0.0:25 --class aiosmtpd.handlers.Mailbox {SHARED_MOUNT}/mail"
 SERVERS = f"""
 echo '{{route: {{receiver: none}}, receivers: [{{name: none}}]}}' >/tmp/alertmanager.yml
 prometheus-alertmanager --config.file=/tmp/alertmanager.yml --storage.path=/tmp --cluster.listen-address= &
-python3 -m aiosmtpd --nosetuid --listen 0.0.0.0:25 --class aiosmtpd.handlers.Mailbox {SHARED_MOUNT}/mail
+{MAIL_SERVER}
 """
 
 

@@ -1,15 +1,16 @@
 """The manual's examples for an operator's work on a running cluster."""
 
 import json
+import shutil
 
 import examples
+from alert_story import MAIL_SERVER
 from layout import SHARED, SHARED_MOUNT
 from manual.reader import OUTSIDE, Reader
 from shell import check, wait
 from story import Stage
 
 ROLL_SECONDS_MAX = 900
-MAIL_SERVER = f"python3 -m aiosmtpd --nosetuid --listen 0.0.0.0:25 --class aiosmtpd.handlers.Mailbox {SHARED_MOUNT}/mail"
 WEBHOOK = f"""echo 'HTTP/1.1 204 No Content\n' | busybox nc -l -p 8099 >{SHARED_MOUNT}/webhook"""
 OUTLETS = ".1.3.6.1.4.1.318.1.1.12.3.5.1.1"  # of APC's rack PDUs
 # OpenIPMI's simulator is the BMC, and net-snmp the PDU. Both report that the power is on, and switch nothing.
@@ -43,6 +44,7 @@ def settings(stage: Stage) -> None:
     alpha.check("it is revoked", "quorate token list | grep 'oncall .* revoked'")
     reader.type(examples.DUMP_DATABASE, before=examples.AS_POSTGRES.lines()[2])
     alpha.check("the dumps are complete", "cd; pg_restore --list quorate.dump | grep -c 'TABLE DATA'; grep quorate_reader roles.sql")
+    shutil.rmtree(SHARED / "mail", ignore_errors=True)
     with reader.outside(f"{MAIL_SERVER} &\n{WEBHOOK} &\n{DEVICES}"):
         alpha.wait("the mail server listens", f"true </dev/tcp/{OUTSIDE}/25")
         reader.type(examples.ADD_ALERT)

@@ -35,10 +35,12 @@ class Examples(unittest.TestCase):
     def test_each_block_is_run(self):
         run = {(example.page, example.text()) for _, example in declared()}
         pasted = re.findall(r'PasteAsync\("(.*?)", "(.*?)"', text_of("tests/Containers", "*.cs"))
+        stories = text_of("tests/Install", "*_stor*.py") + text_of("tests/Install/guests", "*.py")
+        followed = {f"docs/{page}" for page in re.findall(r'follow\(\s*(?:testbed, )?"(\S+\.md)"', stories)}
 
         def is_run(page, language, text):
             return ((page, text) in run or text.startswith(NOT_RUN) or language in OTHER_LANGUAGES
-                    or (language == "sh" and re.match("# (on|your values|cut the power)", text))
+                    or (page in followed and language == "sh" and re.match("# (on|your values|cut the power)", text))
                     or any(page == other and text.startswith(beginning) for other, beginning in pasted))
 
         blocks = [(page, *block) for page in PAGES if page not in OTHER_PAGES for block in examples.blocks_of(page)]

@@ -97,7 +97,7 @@ public sealed record InlineRecovery
     public (InlineStep Step, InlineRecovery Next) FailedAfterRecover(int step, long now)
     {
         InlineRecovery next = this;
-        string why = "";
+        string why = ""; // the failure of an ordinary resource needs no explanation
         foreach (Place subtree in WayTo(step).Where(place => place.Node.Independence != Independence.None).Reverse())
         {
             if (subtree.Node.InlineRestarts is { } window && next.Within(subtree.Path, window, now) is { Length: var restarts })

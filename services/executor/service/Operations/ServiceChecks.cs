@@ -283,7 +283,8 @@ internal sealed class ServiceChecks
                 why = await _repairs.RepairAsync(check.Step, leaveOut, Recovery.LeavingOut([check.Resource]), cancellation);
             }
 
-            return why is null || (!cancellation.IsCancellationRequested && Fail(check, result, why.Length == 0 ? detail : $"{detail}; {why}"));
+            return why is null
+                || (!cancellation.IsCancellationRequested && Fail(check, result, why.Length == 0 ? detail : $"{detail}; {why}"));
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {

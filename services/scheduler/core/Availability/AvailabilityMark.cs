@@ -45,7 +45,7 @@ internal sealed record AvailabilityMark(string Kind, DateTimeOffset At, string C
 
         if (HasFailed(next) && (!HasFailed(before) || next.Checks?.FailedAt != before.Checks?.FailedAt))
         {
-            DateTimeOffset evidence = now - LengthOf((cause as ServiceEvent.StatusFailed)?.Report.WorkedMillisecondsAgo).GetValueOrDefault();
+            DateTimeOffset evidence = now - LengthOf((cause as ServiceEvent.StatusFailed)?.Report.WorkedMillisecondsAgo) ?? now;
             return new(
                 next.IsFrozen ? Planned : Unplanned, evidence > before.Since ? evidence : before.Since, next.Checks?.Cause ?? next.Reason);
         }

@@ -60,7 +60,7 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
         if (role.IsServer || role.IsWitness)
         {
             string replicas = role.IsWitness ? "the quorum replica" : "the quorum replica and the scheduler";
-            await steps.RunAsync($"start {replicas}", () => Daemons.StartReplicasAsync(machine));
+            await steps.RunAsync($"start {replicas}", StartReplicasAsync);
         }
 
         await (role.IsWitness
@@ -95,6 +95,13 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
     /// <summary>The witness needs cluster.conf only until an upgrade from 0.5.0 is complete.</summary>
     private Task FetchForWitnessAsync() => steps.IsDryRun || machine.Cluster.OnlyVotes(role.Node)
         ? Task.CompletedTask : steps.RunAsync("fetch cluster.conf", FetchConfigurationAsync);
+
+    /// <summary>quorate-repair is first, because the scheduler warns until it finds the first report.</summary>
+    private async Task StartReplicasAsync()
+    {
+        await (role.IsServer ? machine.Units.EnableAsync(MachineLayout.RepairUnit) : Task.CompletedTask);
+        await Daemons.StartReplicasAsync(machine);
+    }
 
     private Task StartAllAsync() => machine.Units.EnableAsync(machine.Layout.Units);
 

@@ -102,7 +102,9 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
         Assert.Matches("^Health: +unknown: n1 is lost", runs[1].Output);
         Assert.Equal(1, runs[2].ExitCode);
         Assert.Equal(["service:web"], (await _readers.QueryAsync(query)).Split('\n').Select(row => row.Split('|')[0]));
-        await UntilFindingAsync("scheduler1", "service-unknown\",severity=\"critical");
+
+        // The second scheduler takes the findings of the first one round later.
+        await Task.WhenAll(Replicas[2..].Select(scheduler => UntilFindingAsync(scheduler, "service-unknown\",severity=\"critical")));
         await _alerts.AssertFiringAsync(await _alerts.ScrapeAsync(Replicas), "Service.+|NodeLost.+", "ServiceDown", "NodeLostAndNotFenced");
     }
 

@@ -12,6 +12,5 @@ for kind in order corpus delta; do
   python3 "$here/run.py" "$cases/conformance.py" "$here/bin/Release/net11.0/Quorate.Tests.Conformance" "$cases/$kind" "$metadata" || code=1
 done
 echo "some by the command itself:"
-# In idle time, a command may get no processor for minutes. The caller bounds the whole run.
-python3 "$cases/conformance.py" "$cases" "$metadata" --sample 8 --timeout 3600 -- "$quorate" rg_test || code=1
+python3 "$cases/conformance.py" "$cases" "$metadata" --sample 8 -- "$quorate" rg_test || code=1
 exit "$code"

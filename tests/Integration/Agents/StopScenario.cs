@@ -18,7 +18,8 @@ internal sealed class StopScenario(ExecutingNode node, string services)
     public async Task SucceedAsync(NodeAction action)
     {
         OperationEnded result = await RunAsync(action);
-        Assert.True(result.Outcome == OperationOutcome.Succeeded, $"{action}: {result.Detail}\n{string.Join('\n', node.Log)}");
+        IEnumerable<string> log = node.Raised.SelectMany(message => message.Run?.Stderr ?? []).Concat(node.Log);
+        Assert.True(result.Outcome == OperationOutcome.Succeeded, $"{action}: {result.Detail}\n{string.Join('\n', log)}");
     }
 
     /// <summary>Lets the lease expire, and asserts that the guard verifies the stop before its deadline.</summary>

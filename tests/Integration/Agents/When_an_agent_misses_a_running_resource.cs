@@ -57,7 +57,12 @@ public sealed class When_an_agent_misses_a_running_resource : IAsyncLifetime, IA
     [DebianAgentsFact]
     public async Task An_export_whose_state_file_is_gone_is_removed_and_other_clients_keep_theirs()
     {
-        await _node.InsideAsync("sh", "-ec", $"mount -t tmpfs none /var/lib/nfs; touch /var/lib/nfs/etab; exportfs -i 10.77.0.9:{Root}");
+        // The agent's exportfs reads /etc/exports and /etc/exports.d, and fails if anything in them is wrong.
+        await _node.InsideAsync("sh", "-ec", $"""
+            mount -t tmpfs none /var/lib/nfs; cd /var/lib/nfs; mkdir etc; : >etab; : >etc/exports
+            cp -a /etc/alternatives /etc/passwd /etc/ld.so.cache etc; mount --bind etc /etc
+            exportfs -i 10.77.0.9:{Root}
+            """);
         StopScenario service = await StartAsync(
             $"<ocf name='a' agent='heartbeat:exportfs' clientspec='10.77.0.0/24' directory='{Root}/' fsid='7'/>");
         File.Delete(Assert.Single(Directory.GetFiles($"{Root}/state/tmp", "*ocf_a*")));

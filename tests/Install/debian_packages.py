@@ -65,10 +65,11 @@ touch /etc/default/cluster-cron
 systemctl enable cluster-cron
 """
 
+# With Debian's Nice=19, a run on the busy test machines can outlast a period, and its entry in the ledger falls into the next.
 TIMER_SETUP = f"""
 mkdir -p /etc/systemd/system/logrotate.{{timer,service}}.d
 printf '%s\\n' [Timer] OnCalendar= OnCalendar=*:*:0/{TIMER_SECONDS} AccuracySec=100ms >/etc/systemd/system/logrotate.timer.d/period.conf
-printf '%s\\n' [Service] 'ExecStartPre=/bin/sh /etc/record-run' >/etc/systemd/system/logrotate.service.d/record.conf
+printf '%s\\n' [Service] Nice=0 'ExecStartPre=/bin/sh /etc/record-run' >/etc/systemd/system/logrotate.service.d/record.conf
 echo '{TIMER_JOB.command}' >/etc/record-run
 printf '%s\\n' '{SHARED_MOUNT}/requests.log {{' 'size 1' 'rotate 0' missingok '}}' >/etc/logrotate.d/requests
 """
@@ -124,5 +125,6 @@ PACKAGES = (
     Package("xinetd", ("xinetd",), "xinetd", "xinetd", "bash -c \"grep : </dev/tcp/$ADDRESS/13\"", "/etc/default/xinetd",
             "sed -i '0,/disable.*=.*/s//disable = no/' /etc/xinetd.d/daytime", 'XINETD_OPTS="-stayalive', "Syntax error"),
 )
+VERIFIED = ("postgresql", "nginx", "apache", "haproxy", "bind", "postfix", "samba")  # Quorate tests their configuration before a move
 DEBS = tuple(sorted(deb for package in PACKAGES for deb in package.debs))
 DISKS = tuple(package.name for package in PACKAGES if package.data)

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import installation
 from console import Console
-from debian_packages import PACKAGES, Package
+from debian_packages import PACKAGES, VERIFIED, Package
 from disk import SharedDisk
 from machine import Machine
 from package_trial import Cluster, Process, Trial, client_machine
@@ -191,13 +191,20 @@ def reinstall(trial: Trial, is_on_owner: bool) -> None:
 
 
 def break_configuration(trial: Trial) -> None:
-    """The service is sent to a node on which it cannot start. It must go to another, and Quorate must say why."""
+    """A move to a node on which it cannot start is refused, or else it goes to another node, and Quorate must say why."""
     machine, path = trial.standby, trial.package.configuration
     reload = "systemctl daemon-reload" if path.startswith("/etc/systemd/") else ""
     machine.run(f"cp {path} /root/{trial.name}.good; cat >>{path}; {reload}", stdin=f"\n{trial.package.mistake}\n")
     try:
+        move = f"quorate relocate {trial.name} {machine.name}"
+        if trial.name in VERIFIED:
+            epoch = trial.cluster.service(trial.name).get("epoch")
+            refusal = trial.observe_during(lambda: trial.type(move))
+            trial.expect(refusal.returncode == 1 and path in refusal.stdout, f"no refusal names {path}: {refusal.stdout}")
+            trial.expect(trial.cluster.service(trial.name).get("epoch") == epoch, "the refused move disturbed the service")
+            move += " --force"
         began = time.monotonic()
-        trial.observe_during(lambda: trial.type(f"quorate relocate {trial.name} {machine.name}"))
+        trial.observe_during(lambda: trial.type(move))
         trial.notes[trial.step] = f"{trial.await_client() - began:.0f} s"
         trial.settle()
         trial.expect(trial.owner is not machine, f"it is still on {machine.name}")

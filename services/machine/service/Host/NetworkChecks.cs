@@ -9,7 +9,7 @@ namespace Quorate.Machine.Service.Host;
 /// <summary>Checks of names and ports. Each returns a problem or null.</summary>
 internal static class NetworkChecks
 {
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>A server's name must resolve, and only this machine's name may resolve to this machine.</summary>
     /// <remarks>Debian maps the host name to 127.0.1.1, which <see cref="ListenAddress"/> corrects.</remarks>

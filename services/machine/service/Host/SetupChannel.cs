@@ -42,7 +42,8 @@ internal static class SetupChannel
         try
         {
             using TcpClient client = server.AddressFamily == AddressFamily.Unspecified ? new() : new(server.AddressFamily);
-            limit.CancelAfter(ConnectTimeout);
+            // A join has no other server to try, and a name server that is down can use up the usual time.
+            limit.CancelAfter(request.Token is null ? ConnectTimeout : NetworkChecks.ConnectTimeout);
             await client.ConnectAsync(server.Host, server.Port, limit.Token);
             await using SslStream stream = new(client.GetStream());
             limit.CancelAfter(RequestTimeout);

@@ -84,6 +84,20 @@ public sealed class When_an_edit_is_checked_on_the_nodes
     }
 
     [Fact]
+    public void A_new_unit_needs_force_if_a_node_has_not_looked_for_its_copy()
+    {
+        EditCheck adding = Check(Application, Application + Unit, "systemd:u");
+        EditCheck keeping = Check(Unit, Unit + Report, "script:report");
+        NodeInspection clean = new() { Id = "1", Problems = [] };
+        const string Objection = "it is not known whether cron already runs on n2, where it could be stopped";
+
+        Assert.Equal(Objection, adding.Objection([(Owner, clean), (Standby, null)]));
+        Assert.Equal(Objection, adding.Objection([(Owner, clean), (Standby, clean with { Incomplete = "too slow" })]));
+        Assert.Null(adding.Objection([(Owner, clean), (new("n3"), null)]));
+        Assert.Null(keeping.Objection([(Owner, clean), (Standby, null)]));
+    }
+
+    [Fact]
     public void A_unit_that_every_node_rejects_needs_force_even_if_nothing_would_start()
     {
         EditCheck check = Check(Disk, Disk + Unit);

@@ -67,7 +67,7 @@ public sealed class EditCheck
                 + $"{string.Join(", ", same)}: {same.Key.Reason.TrimEnd('.')}; a start or failover of the service there would fail");
         IEnumerable<ConfigProblem> gaps =
             from asked in responses
-            let reason = asked.Response?.Incomplete ?? (asked.Response?.Problems is null ? "the node does not respond" : null)
+            let reason = WhyUnchecked(asked.Response)
             where reason is not null
             group asked.Node by reason into same
             select new ConfigProblem(ConfigSeverity.Warning, ProblemCode.ResourceNotChecked, 0,
@@ -82,8 +82,19 @@ public sealed class EditCheck
             .Select(found => $"{found.Problem.Resource} cannot start on {found.Node}, where {found.Problem.Service} would run: "
                 + found.Problem.Reason.TrimEnd('.'))
             .Concat(UnusableUnits(responses)).Concat(LocalData(responses)).Concat(Copies(responses).Select(copies => copies.Text))
-            .Concat(SecondCopies(responses)).Concat(Stranded())
+            .Concat(SecondCopies(responses)).Concat(Stranded()).Concat(UncheckedUnits(responses))
             .FirstOrDefault();
+
+    /// <summary>The cluster stops the extra copies of a new unit, so an unchecked node may lose a daemon.</summary>
+    private IEnumerable<string> UncheckedUnits(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
+        from service in _offered.Services
+        where _changed.Contains(service.Name)
+        from unit in ReservedUnits.In(service.Tree).Select(ReservedUnits.UnitOf)
+        where !_units.Contains(unit)
+        from asked in responses
+        where WhyUnchecked(asked.Response) is not null && PermittedNodes.Contains(_offered, service, asked.Node)
+        group asked.Node by unit into same
+        select $"it is not known whether {same.Key} already runs on {string.Join(", ", same)}, where it could be stopped";
 
     /// <summary>Only a new service is refused. One that an edit renames has the same unit as before.</summary>
     private IEnumerable<string> LocalData(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
@@ -160,6 +171,9 @@ public sealed class EditCheck
     private static IEnumerable<(NodeName Node, InstallationProblem Problem)> ProblemsIn(
         IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
         responses.SelectMany(asked => (asked.Response?.Problems ?? []).Select(problem => (asked.Node, problem)));
+
+    private static string? WhyUnchecked(NodeInspection? response) =>
+        response?.Incomplete ?? (response?.Problems is null ? "the node does not respond" : null);
 
     private static bool IsStorage(ResourceNode node) => ResourceUse.RoleOf(node) is ResourceRole.Mount or ResourceRole.Volume;
 

@@ -30,7 +30,7 @@ def add_units(cluster: Installed, count: int) -> None:
     services = "".join(f'<service name="u{n}"><systemd name="u{n}" unit="idle@{n}" reserved="1"/></service>' for n in range(count))
     configuration = cluster_conf(cluster.work, 1, None, has_services=False).replace("</rm>", f"{services}</rm>")
     first = next(iter(cluster.machines.values()))
-    first.run("cat >/root/cluster.conf; quorate config apply /root/cluster.conf --auto-version --wait", stdin=configuration, seconds=900)
+    first.run("quorate config apply - --auto-version --force --wait", stdin=configuration, seconds=900)
 
 
 def measure_idle(cluster: Installed, seconds: int) -> Figures:

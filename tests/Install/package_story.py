@@ -82,7 +82,9 @@ def add_without_force(trial: Trial) -> None:
     trial.type(f"{_line(trial)} --dry-run")
     refusal = trial.type(_line(trial))
     trial.expect(refusal.returncode == 1, f"without --force, service add exits with {refusal.returncode}")
-    trial.expect(sum(machine.name in refusal.stdout for machine in machines) >= 2, "service add does not name the extra copies")
+    reason = refusal.stdout.partition("configuration not changed:")[2]
+    named = sum(machine.name in reason for machine in machines)
+    trial.expect(named >= (1 if "it is not known" in reason else 2), "service add does not name the extra copies")
     trial.expect(_unit_states(trial) == before, "service add changed a unit without --force")
 
 

@@ -112,6 +112,11 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
     private static async Task<AgentResult> ExplainAsync(SystemdClient systemd, List<UnitState> units, OcfExitCode code, string reason)
     {
         JournalExcerpt journal = new(await UnitJournal.ReadAsync(systemd.Context.Half(JournalTimeMax), units));
+        if (systemd.Context.IsCancelled)
+        {
+            // A result without the journal's lines would replace an earlier failure that has them.
+            return new() { End = AgentEnd.Cancelled };
+        }
 
         // A daemon that was killed has not said why, and a unit that is inactive has not failed this time.
         bool hasFailed =

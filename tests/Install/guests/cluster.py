@@ -111,12 +111,14 @@ class Cluster:
         for service in self.status()["services"]:
             self.server.run(f"quorate disable {service['name']} --wait {self.wait_seconds - 30}", seconds=self.wait_seconds)
             self.server.run(f"quorate service remove {service['name']} --force", seconds=self.wait_seconds)
+        # A guest that has booted with an NFS export starts quorate-rmtab, which needs its whole processor for minutes.
+        self.await_nodes()
 
 
 def is_ready(guest: Guest, needs_rmtab: bool = False) -> bool:
-    """True if the executor and quorate-rmtab, if enabled or needed, are ready."""
+    """True if the executor and quorate-rmtab, if started or needed, are ready."""
     return guest.succeeds(f"""for port in 8083 8082; do
-        [[ $port = 8082 || {needs_rmtab} = True || -e /etc/systemd/system/multi-user.target.wants/quorate-rmtab.service ]] || continue
+        [[ $port = 8082 || {needs_rmtab} = True || -L /run/systemd/units/invocation:quorate-rmtab.service ]] || continue
         {PROBE_PORT}
     done""")
 

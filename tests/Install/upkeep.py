@@ -67,6 +67,7 @@ def restore(scene: Scene, keeps_services: bool, package: Path | None = None) -> 
     A `package` is installed between the backup and the restore.
     """
     judge, testbed, first = scene.judge, scene.testbed, scene.testbed.servers[0]
+    judge.api.read_credentials(first.name)  # the other machines get new tokens
     token = first.run("quorate token add backed-up --role observer").strip()
     scene.roles["primary"].run(f"{LOCAL_PSQL} -c 'DROP ROLE IF EXISTS reports' -c 'CREATE ROLE reports LOGIN IN ROLE quorate_reader'")
     judge.touch(*(() if keeps_services else scene.layout.nodes))

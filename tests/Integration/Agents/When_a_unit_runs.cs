@@ -2,6 +2,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Guard.Units;
 using Quorate.Tests.Integration.Executor;
 using Quorate.Tests.Integration.Guard;
+using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Agents;
 
@@ -65,6 +66,25 @@ public sealed class When_a_unit_runs : UnitTest
         ServiceStatusFailed failure = await FailureAsync();
         Assert.Contains("app.service keeps failing (exit-code, status 3)", failure.Detail, StringComparison.Ordinal);
         Assert.True(failure.NeedsAnotherNode);
+    }
+
+    [SystemctlFact]
+    public async Task A_check_that_a_stop_interrupts_reports_no_failure_without_its_cause()
+    {
+        Systemd.Unit("app.service", Daemon);
+        AgentFile.Write($"{Node.Root}/journalctl", $"#!/bin/sh\ntouch {Node.Root}/reading\nexec sleep 600");
+        AgentFile.Write($"{Node.Root}/slow-guard", $"""
+            #!/bin/sh
+            exec unshare --mount sh -c 'mount --bind {Node.Root}/journalctl /usr/bin/journalctl && exec "$@"' sh {Node.GuardFile} "$@"
+            """);
+        Node.GuardFile = $"{Node.Root}/slow-guard";
+        StopScenario service = await StartAsync("app");
+        Systemd.Run("kill --signal=KILL app");
+        await Node.UntilAsync(() => File.Exists($"{Node.Root}/reading"), "the check reads the journal");
+
+        await service.SucceedAsync(NodeAction.Stop);
+
+        Assert.Empty(Node.Failures);
     }
 
     [SystemctlFact]

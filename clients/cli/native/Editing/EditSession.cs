@@ -102,7 +102,7 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
             var findings when findings.Any(finding => finding.Severity == "error") => "the new configuration has errors",
             var findings when objection is not null
                 && !findings.Any(finding => finding.Code == ProblemCode.UnitHasCopies && finding.Text == objection) =>
-                $"{objection}; {(isUnchecked ? "try again" : "correct it")}, or use --force",
+                $"{objection}; correct it{(isUnchecked ? " or try again" : "")}, or use --force",
             _ when IsDryRun => null,
             _ when objection is not null && !canAsk => $"{objection}; confirm that with --force",
             _ when objection is not null && !await Confirmation.AskAsync("Stop these copies?", cancellation) => "the copies keep running",

@@ -1,3 +1,4 @@
+using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Guard.Units;
 using Quorate.Tests.Integration.Executor;
@@ -84,6 +85,7 @@ public sealed class When_a_unit_runs : UnitTest
 
         await service.SucceedAsync(NodeAction.Stop);
 
+        Assert.Empty(Node.Logs.Logged((int)CatalogueMessage.ResourceActionFailed));
         Assert.Empty(Node.Failures);
     }
 

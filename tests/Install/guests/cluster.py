@@ -105,14 +105,19 @@ class Cluster:
             wait(f"{guest.name} is ready", partial(is_ready, guest), 2 * self.wait_seconds)
         wait("all nodes are online", lambda: all(node["state"] == "online" for node in self.status()["nodes"]), self.wait_seconds)
 
+    def await_rmtab(self) -> None:
+        """A node starts quorate-rmtab when it reads a configuration with an export, which keeps an emulated guest busy for minutes."""
+        for guest in self.guests:
+            wait(f"quorate-rmtab is ready on {guest.name}", partial(is_ready, guest, needs_rmtab=True), 2 * self.wait_seconds)
+
     def reset(self) -> None:
         """Removes what the previous story left."""
         self.await_nodes()
+        if "<nfsclient" in self.server.run("quorate config show"):
+            self.await_rmtab()
         for service in self.status()["services"]:
             self.server.run(f"quorate disable {service['name']} --wait {self.wait_seconds - 30}", seconds=self.wait_seconds)
             self.server.run(f"quorate service remove {service['name']} --force", seconds=self.wait_seconds)
-        # A guest that has booted with an NFS export starts quorate-rmtab, which needs its whole processor for minutes.
-        self.await_nodes()
 
 
 def is_ready(guest: Guest, needs_rmtab: bool = False) -> bool:

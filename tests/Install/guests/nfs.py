@@ -3,11 +3,10 @@
 import contextlib
 import itertools
 from collections.abc import Iterator
-from functools import partial
 
 import guide
 from guest import Guest
-from guests.cluster import INSTALL_SECONDS, Cluster, is_ready, service
+from guests.cluster import INSTALL_SECONDS, Cluster, service
 from layout import GUEST_ADDRESSES, NETWORK
 from shell import Failure, check, parallel, say, wait
 
@@ -53,8 +52,7 @@ class Export:
         self.client.await_boot()
 
     def start(self, owner: Guest) -> None:
-        for guest in self.cluster.guests:  # the first export starts quorate-rmtab, which takes an emulated guest minutes
-            wait(f"quorate-rmtab is ready on {guest.name}", partial(is_ready, guest, needs_rmtab=True), 2 * self.cluster.wait_seconds)
+        self.cluster.await_rmtab()
         self.cluster.command("enable", "files", owner)
         # The first locks need not wait, because there is nothing to reclaim yet.
         owner.run("echo Y >/proc/fs/lockd/nlm_end_grace; grep Y /proc/fs/nfsd/v4_end_grace || echo Y >/proc/fs/nfsd/v4_end_grace")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the real control plane, broker and database with simulated executors. See docs/performance.md."""
+"""Measures the real control plane, broker and database with simulated executors. See docs/development/benchmarks.md."""
 
 import argparse
 import statistics

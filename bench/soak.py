@@ -2,7 +2,7 @@
 """Leaves an installed cluster idle, saturates all cores and its disks, and leaves it idle again.
 
 It relocates a service every minute, and loses a machine under the load. Exits with 1 if either fails, another service stops, another
-node is lost or fenced, or memory grows by more than 10%. See docs/performance.md.
+node is lost or fenced, or memory grows by more than 10%. See docs/development/benchmarks.md.
 """
 
 import argparse
